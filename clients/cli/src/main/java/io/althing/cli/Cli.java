@@ -37,6 +37,7 @@ import io.althing.cli.services.AgentsCommand;
 import io.althing.cli.services.DatacentersCommand;
 import io.althing.cli.services.ServiceCommands;
 import io.althing.cli.state.StateCommands;
+import io.althing.cli.stack.StackCommands;
 import io.althing.cli.tasks.ActorCommands;
 import io.althing.cli.tasks.TaskCommands;
 import io.althing.cli.terminal.Terminal;
@@ -258,6 +259,10 @@ public final class Cli {
                         "Recent calls of tasks and actors; objects, nodes, jobs, groups."),
                 Subcommand.of(
                         "actors", () -> ActorCommands.of(terminal), "Actors with their nodes and incarnations; kill."),
+                Subcommand.of(
+                        "stack",
+                        () -> StackCommands.of(terminal),
+                        "Terraform configurations: plan, apply, destroy, drift, import, output, graph, recover."),
                 Subcommand.of("object", () -> ObjectCommands.of(terminal), "Objects of Kubernetes: history, restore."),
                 Subcommand.of(
                         "state",

@@ -78,7 +78,10 @@ public final class ClusterBackend implements StackBackend {
         public void started(String planDigest, String planText, Map<Step, List<Step>> steps) {
             List<RunReporter.Step> all = new ArrayList<>();
             steps.forEach((step, before) -> all.add(new RunReporter.Step(
-                    step.id(), step.address().toString(), step.action(), before.stream().map(Step::id).toList())));
+                    step.id(),
+                    step.address().toString(),
+                    step.action(),
+                    before.stream().map(Step::id).toList())));
             run = lock.startRun(operation, planDigest, planText, all);
         }
 

@@ -39,15 +39,22 @@ final class BlockReader {
     }
 
     boolean flag(String name, boolean absent) {
-        return optional(name).flatMap(given -> literal(given, Type.BOOL, name)).map(Value::asBool).orElse(absent);
+        return optional(name)
+                .flatMap(given -> literal(given, Type.BOOL, name))
+                .map(Value::asBool)
+                .orElse(absent);
     }
 
     Optional<String> text(String name) {
-        return optional(name).flatMap(given -> literal(given, Type.STRING, name)).map(Value::asString);
+        return optional(name)
+                .flatMap(given -> literal(given, Type.STRING, name))
+                .map(Value::asString);
     }
 
     Optional<Value> literal(Expr given, Type type, String name) {
-        if (given instanceof Expr.Literal literal && literal.value().isPresent() && literal.value().type().equals(type)) {
+        if (given instanceof Expr.Literal literal
+                && literal.value().isPresent()
+                && literal.value().type().equals(type)) {
             return Optional.of(literal.value());
         }
         diagnostics.error(given.at(), name + " must be written out as " + type.describe() + ", without an expression");
@@ -81,8 +88,11 @@ final class BlockReader {
     List<Reference> references(String name) {
         List<Reference> references = new ArrayList<>();
         for (Expr each : list(name)) {
-            Reference.of(each).ifPresentOrElse(references::add,
-                    () -> diagnostics.error(each.at(), name + " takes only names, without quotes or expressions"));
+            Reference.of(each)
+                    .ifPresentOrElse(
+                            references::add,
+                            () -> diagnostics.error(
+                                    each.at(), name + " takes only names, without quotes or expressions"));
         }
         return references;
     }
@@ -104,9 +114,13 @@ final class BlockReader {
         List<Block> valid = new ArrayList<>();
         for (Block block : body.blocks(type)) {
             if (block.labels().size() != labels) {
-                diagnostics.error(block.at(), "a " + type + " block needs " + labels + " labels, not " + block.labels().size());
+                diagnostics.error(
+                        block.at(),
+                        "a " + type + " block needs " + labels + " labels, not "
+                                + block.labels().size());
             } else if (!block.labels().stream().allMatch(label -> label.matches("[\\p{L}_][\\p{L}\\p{N}_-]*"))) {
-                diagnostics.error(block.at(), "a name begins with a letter or _, and has only letters, digits, _ and -");
+                diagnostics.error(
+                        block.at(), "a name begins with a letter or _, and has only letters, digits, _ and -");
             } else {
                 valid.add(block);
             }
@@ -128,21 +142,30 @@ final class BlockReader {
     void refuseBlocks(String... types) {
         for (String type : types) {
             takenBlocks.add(type);
-            body.blocks(type).forEach(block -> diagnostics.error(block.at(),
-                    type + " blocks are not supported; remove the block, or use OpenTofu for this stack"));
+            body.blocks(type)
+                    .forEach(block -> diagnostics.error(
+                            block.at(),
+                            type + " blocks are not supported; remove the block, or use OpenTofu for this stack"));
         }
     }
 
     Body rest() {
         return new Body(
-                body.attributes().stream().filter(each -> !takenAttributes.contains(each.name())).toList(),
-                body.blocks().stream().filter(each -> !takenBlocks.contains(each.type())).toList(),
+                body.attributes().stream()
+                        .filter(each -> !takenAttributes.contains(each.name()))
+                        .toList(),
+                body.blocks().stream()
+                        .filter(each -> !takenBlocks.contains(each.type()))
+                        .toList(),
                 body.at());
     }
 
     void refuseRest() {
         Body rest = rest();
-        rest.attributes().forEach(each -> diagnostics.error(each.at(), "the argument \"" + each.name() + "\" is not supported here"));
-        rest.blocks().forEach(each -> diagnostics.error(each.at(), "a block \"" + each.type() + "\" is not supported here"));
+        rest.attributes()
+                .forEach(each ->
+                        diagnostics.error(each.at(), "the argument \"" + each.name() + "\" is not supported here"));
+        rest.blocks()
+                .forEach(each -> diagnostics.error(each.at(), "a block \"" + each.type() + "\" is not supported here"));
     }
 }

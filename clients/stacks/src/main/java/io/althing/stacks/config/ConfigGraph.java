@@ -48,8 +48,12 @@ public final class ConfigGraph {
         for (Set<String> cycle : graph.cycles()) {
             cyclic.addAll(cycle);
             List<String> names = cycle.stream().sorted().toList();
-            diagnostics.error(requireNonNull(locations.get(names.getFirst())), "these depend on each other in a cycle: "
-                    + names.stream().map(name -> name + " (" + locations.get(name) + ")").collect(Collectors.joining(", ")));
+            diagnostics.error(
+                    requireNonNull(locations.get(names.getFirst())),
+                    "these depend on each other in a cycle: "
+                            + names.stream()
+                                    .map(name -> name + " (" + locations.get(name) + ")")
+                                    .collect(Collectors.joining(", ")));
         }
     }
 
@@ -87,7 +91,8 @@ public final class ConfigGraph {
 
     /// Returns the blocks whose pending changes delay the reading of a data source until apply.
     public Set<String> awaitedBy(ResourceConfig data) {
-        if (!data.lifecycle().preconditions().isEmpty() || !data.lifecycle().postconditions().isEmpty()) {
+        if (!data.lifecycle().preconditions().isEmpty()
+                || !data.lifecycle().postconditions().isEmpty()) {
             return resourcesBefore(data.block());
         }
         Set<String> blocks = new HashSet<>(graph.dependenciesOf(data.block()));
@@ -102,8 +107,12 @@ public final class ConfigGraph {
         StringBuilder dot = new StringBuilder("digraph G {\n  rankdir = \"RL\";\n  node [shape = rect];\n");
         for (String block : new TreeSet<>(resources.keySet())) {
             dot.append("  \"").append(block).append("\";\n");
-            new TreeSet<>(graph.nearest(block, resources::containsKey)).forEach(
-                    each -> dot.append("  \"").append(block).append("\" -> \"").append(each).append("\";\n"));
+            new TreeSet<>(graph.nearest(block, resources::containsKey))
+                    .forEach(each -> dot.append("  \"")
+                            .append(block)
+                            .append("\" -> \"")
+                            .append(each)
+                            .append("\";\n"));
         }
         return dot.append("}").toString();
     }
@@ -127,13 +136,21 @@ public final class ConfigGraph {
     private void add(ModuleConfig module, Set<String> inherited) {
         module.variables().forEach((name, variable) -> {
             List<Reference> references = new ArrayList<>(referencesIn(variable.validations()));
-            references.removeIf(each -> each.root().equals("var") && each.names().indexOf(name) == 1);
+            references.removeIf(
+                    each -> each.root().equals("var") && each.names().indexOf(name) == 1);
             link(member(module, "var." + name, variable.at()), module, references, Set.of());
-            variable.fallback().map(Reference::in).orElse(List.of()).forEach(
-                    each -> diagnostics.error(each.at(), "the default of a variable cannot refer to anything"));
+            variable.fallback()
+                    .map(Reference::in)
+                    .orElse(List.of())
+                    .forEach(
+                            each -> diagnostics.error(each.at(), "the default of a variable cannot refer to anything"));
         });
-        module.locals().forEach((name, local) ->
-                link(member(module, "local." + name, local.at()), module, Reference.in(local.expression()), Set.of()));
+        module.locals()
+                .forEach((name, local) -> link(
+                        member(module, "local." + name, local.at()),
+                        module,
+                        Reference.in(local.expression()),
+                        Set.of()));
         module.outputs().forEach((name, output) -> {
             String node = member(module, "output." + name, output.at());
             link(node, module, Reference.in(output.value()), Set.of());
@@ -152,8 +169,12 @@ public final class ConfigGraph {
             Set<String> explicit = link(expansion, module, call.dependsOn(), Set.of());
             explicit.addAll(inherited);
             add(child, explicit);
-            call.arguments().forEach((name, argument) -> link(node(child.prefix() + "var." + name, argument.at()), module,
-                    Reference.in(argument.expression()), call.repetition().symbols()));
+            call.arguments()
+                    .forEach((name, argument) -> link(
+                            node(child.prefix() + "var." + name, argument.at()),
+                            module,
+                            Reference.in(argument.expression()),
+                            call.repetition().symbols()));
         });
     }
 
@@ -182,8 +203,9 @@ public final class ConfigGraph {
                     case Referent.OfVariable(String name) -> targets.add(module.prefix() + "var." + name);
                     case Referent.OfLocal(String name) -> targets.add(module.prefix() + "local." + name);
                     case Referent.OfResource(ResourceConfig resource) -> targets.add(resource.block());
-                    case Referent.OfModule(ModuleConfig.Call call, Optional<String> output) -> targets.add(
-                            output.map(name -> call.module().prefix() + "output." + name).orElse(wholeOf(call.module())));
+                    case Referent.OfModule(ModuleConfig.Call call, Optional<String> output) ->
+                        targets.add(output.map(name -> call.module().prefix() + "output." + name)
+                                .orElse(wholeOf(call.module())));
                 }
             }
         }
@@ -192,8 +214,10 @@ public final class ConfigGraph {
     }
 
     private static List<Reference> referencesIn(List<CustomCondition> conditions) {
-        return conditions.stream().flatMap(each -> Stream.of(each.condition(), each.message()))
-                .flatMap(each -> Reference.in(each).stream()).toList();
+        return conditions.stream()
+                .flatMap(each -> Stream.of(each.condition(), each.message()))
+                .flatMap(each -> Reference.in(each).stream())
+                .toList();
     }
 
     private static List<Reference> referencesIn(Body body) {
@@ -203,10 +227,16 @@ public final class ConfigGraph {
             if (block.type().equals("dynamic")) {
                 String iterator = iteratorOf(block);
                 block.body().attribute("for_each").ifPresent(each -> found.addAll(Reference.in(each.expression())));
-                block.body().attribute("labels").ifPresent(each -> Reference.in(each.expression()).stream()
-                        .filter(reference -> !reference.root().equals(iterator)).forEach(found::add));
-                block.body().blocks().forEach(content -> referencesIn(content.body()).stream()
-                        .filter(reference -> !reference.root().equals(iterator)).forEach(found::add));
+                block.body()
+                        .attribute("labels")
+                        .ifPresent(each -> Reference.in(each.expression()).stream()
+                                .filter(reference -> !reference.root().equals(iterator))
+                                .forEach(found::add));
+                block.body()
+                        .blocks()
+                        .forEach(content -> referencesIn(content.body()).stream()
+                                .filter(reference -> !reference.root().equals(iterator))
+                                .forEach(found::add));
             } else {
                 found.addAll(referencesIn(block.body()));
             }
@@ -216,7 +246,10 @@ public final class ConfigGraph {
 
     /// Returns the name by which the content of a `dynamic` block refers to its element.
     public static String iteratorOf(Block dynamic) {
-        return dynamic.body().attribute("iterator").flatMap(each -> Reference.of(each.expression()))
-                .map(Reference::root).orElse(dynamic.labels().isEmpty() ? "" : dynamic.labels().getFirst());
+        return dynamic.body()
+                .attribute("iterator")
+                .flatMap(each -> Reference.of(each.expression()))
+                .map(Reference::root)
+                .orElse(dynamic.labels().isEmpty() ? "" : dynamic.labels().getFirst());
     }
 }

@@ -42,15 +42,22 @@ final class ConfigLoader {
     }
 
     Configuration load() {
-        ModuleConfig root = module("", Path.of(""), Map.of(), null).orElseThrow(
-                () -> new StackException("there are no .tf files in " + folder + "; name the folder of the stack"));
-        return new Configuration(folder, root, providers, versions,
-                RecoveredState.fingerprintOf(fingerprints.toString()), backendAddress);
+        ModuleConfig root = module("", Path.of(""), Map.of(), null)
+                .orElseThrow(() ->
+                        new StackException("there are no .tf files in " + folder + "; name the folder of the stack"));
+        return new Configuration(
+                folder,
+                root,
+                providers,
+                versions,
+                RecoveredState.fingerprintOf(fingerprints.toString()),
+                backendAddress);
     }
 
     /// @param inherited the provider configurations of the caller, by the names that they have here
     /// @param call where the module is called; null for the root
-    Optional<ModuleConfig> module(String prefix, Path relative, Map<String, ProviderAddress> inherited, @Nullable Location call) {
+    Optional<ModuleConfig> module(
+            String prefix, Path relative, Map<String, ProviderAddress> inherited, @Nullable Location call) {
         if (call != null && (callers.contains(relative) || ++modules > MODULES_MAX)) {
             diagnostics.error(call, "the module calls itself, or the stack has more than " + MODULES_MAX + " modules");
             return Optional.empty();
@@ -62,8 +69,10 @@ final class ConfigLoader {
             }
             return Optional.empty();
         }
-        Body all = new Body(files.stream().flatMap(file -> file.attributes().stream()).toList(),
-                files.stream().flatMap(file -> file.blocks().stream()).toList(), files.getFirst().at());
+        Body all = new Body(
+                files.stream().flatMap(file -> file.attributes().stream()).toList(),
+                files.stream().flatMap(file -> file.blocks().stream()).toList(),
+                files.getFirst().at());
         callers.push(relative);
         ModuleConfig module = new ModuleReader(this, prefix, relative, all, inherited, diagnostics).read();
         callers.pop();
@@ -80,7 +89,8 @@ final class ConfigLoader {
                 String name = file.getFileName().toString();
                 String shown = relative.resolve(name).toString();
                 if (name.matches("[^.].*\\.(tf\\.json|tofu|tofu\\.json)|([^.].*_)?override\\.tf")) {
-                    diagnostics.error(new Location(shown, 1, 1),
+                    diagnostics.error(
+                            new Location(shown, 1, 1),
                             "JSON, .tofu and override files are not supported; use OpenTofu for this stack");
                 } else if (name.endsWith(".tf") && !name.startsWith(".")) {
                     String text = Files.readString(file);
@@ -105,15 +115,18 @@ final class ConfigLoader {
     }
 
     void requireVersion(String source, String constraint) {
-        versions.merge(new ProviderAddress(source, "").normalized().source(), constraint, (one, other) -> one + ", " + other);
+        versions.merge(
+                new ProviderAddress(source, "").normalized().source(), constraint, (one, other) -> one + ", " + other);
     }
 
     void useBackend(Block backend) {
         if (backend.labels().getFirst().equals("http")) {
             backendAddress = backend.body().attribute("address");
         } else {
-            diagnostics.error(backend.at(), "this backend keeps the state elsewhere; change it to Althing's \"http\""
-                    + " backend, and run `tofu init -migrate-state`");
+            diagnostics.error(
+                    backend.at(),
+                    "this backend keeps the state elsewhere; change it to Althing's \"http\""
+                            + " backend, and run `tofu init -migrate-state`");
         }
     }
 }

@@ -15,8 +15,13 @@ import java.util.Optional;
 /// @param versions the version constraints of providers, by normalized source
 /// @param fingerprint differs when any of the files does
 /// @param backendAddress of a `backend "http"` block, if it is written there
-public record Configuration(Path folder, ModuleConfig root, Map<ProviderAddress, Body> providers,
-        Map<String, String> versions, String fingerprint, Optional<Attribute> backendAddress) {
+public record Configuration(
+        Path folder,
+        ModuleConfig root,
+        Map<ProviderAddress, Body> providers,
+        Map<String, String> versions,
+        String fingerprint,
+        Optional<Attribute> backendAddress) {
     /// Reads the folder and the local modules that it calls. What has errors is left out.
     public static Configuration load(Path folder, Diagnostics diagnostics) {
         return new ConfigLoader(folder, diagnostics).load();
@@ -25,7 +30,8 @@ public record Configuration(Path folder, ModuleConfig root, Map<ProviderAddress,
     /// Returns the resources and data sources of all modules, by [ResourceConfig#block].
     public Map<String, ResourceConfig> resources() {
         Map<String, ResourceConfig> all = new LinkedHashMap<>();
-        root.withDescendants().forEach(module -> module.resources().values().forEach(each -> all.put(each.block(), each)));
+        root.withDescendants()
+                .forEach(module -> module.resources().values().forEach(each -> all.put(each.block(), each)));
         return all;
     }
 }

@@ -16,19 +16,41 @@ import java.util.Optional;
 /// @param prefix what the names of its blocks begin with, such as `module.net.`; empty for the root
 /// @param folder relative to the root's
 /// @param resources by their names within the module, such as `data.local_file.a`
-public record ModuleConfig(String prefix, Path folder, Map<String, InputVariable> variables, Map<String, Attribute> locals,
-        Map<String, Output> outputs, Map<String, ResourceConfig> resources, Map<String, Call> calls) {
+public record ModuleConfig(
+        String prefix,
+        Path folder,
+        Map<String, InputVariable> variables,
+        Map<String, Attribute> locals,
+        Map<String, Output> outputs,
+        Map<String, ResourceConfig> resources,
+        Map<String, Call> calls) {
     /// A `variable` block.
-    public record InputVariable(String name, Type type, Optional<Expr> fallback, boolean isSensitive, boolean isNullable,
-            boolean takesText, List<CustomCondition> validations, Location at) {}
+    public record InputVariable(
+            String name,
+            Type type,
+            Optional<Expr> fallback,
+            boolean isSensitive,
+            boolean isNullable,
+            boolean takesText,
+            List<CustomCondition> validations,
+            Location at) {}
 
     /// An `output` block.
-    public record Output(Expr value, boolean isSensitive, List<Reference> dependsOn, List<CustomCondition> preconditions,
+    public record Output(
+            Expr value,
+            boolean isSensitive,
+            List<Reference> dependsOn,
+            List<CustomCondition> preconditions,
             Location at) {}
 
     /// A `module` block.
-    public record Call(String name, Repetition repetition, Map<String, Attribute> arguments, List<Reference> dependsOn,
-            ModuleConfig module, Location at) {}
+    public record Call(
+            String name,
+            Repetition repetition,
+            Map<String, Attribute> arguments,
+            List<Reference> dependsOn,
+            ModuleConfig module,
+            Location at) {}
 
     /// Returns this module and all below it, parents first.
     public List<ModuleConfig> withDescendants() {

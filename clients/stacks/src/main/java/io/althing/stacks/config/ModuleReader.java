@@ -2,6 +2,7 @@ package io.althing.stacks.config;
 
 import io.althing.format.hcl.Diagnostics;
 import io.althing.format.hcl.Location;
+import io.althing.format.hcl.eval.TypeConstraints;
 import io.althing.format.hcl.syntax.Attribute;
 import io.althing.format.hcl.syntax.Block;
 import io.althing.format.hcl.syntax.Body;
@@ -26,7 +27,12 @@ final class ModuleReader {
     private final Diagnostics diagnostics;
     private final Map<String, Location> declared = new HashMap<>();
 
-    ModuleReader(ConfigLoader loader, String prefix, Path folder, Body body, Map<String, ProviderAddress> inherited,
+    ModuleReader(
+            ConfigLoader loader,
+            String prefix,
+            Path folder,
+            Body body,
+            Map<String, ProviderAddress> inherited,
             Diagnostics diagnostics) {
         this.loader = loader;
         this.prefix = prefix;
@@ -37,8 +43,14 @@ final class ModuleReader {
     }
 
     ModuleConfig read() {
-        ModuleConfig module = new ModuleConfig(prefix, folder, new LinkedHashMap<>(), new LinkedHashMap<>(),
-                new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
+        ModuleConfig module = new ModuleConfig(
+                prefix,
+                folder,
+                new LinkedHashMap<>(),
+                new LinkedHashMap<>(),
+                new LinkedHashMap<>(),
+                new LinkedHashMap<>(),
+                new LinkedHashMap<>());
         top.blocks("terraform", 0).forEach(this::settings);
         top.blocks("provider", 1).forEach(providers::configure);
         for (Block block : top.blocks("variable", 1)) {
@@ -92,10 +104,17 @@ final class ModuleReader {
         BlockReader reader = reader(block.body());
         reader.optional("description");
         Optional<Type> type = reader.optional("type").map(given -> TypeConstraints.parse(given, diagnostics));
-        boolean takesText = type.map(each -> each instanceof Type.Primitive && !each.isDynamic()).orElse(true);
-        var variable = new ModuleConfig.InputVariable(block.labels().getFirst(), type.orElse(Type.DYNAMIC),
-                reader.optional("default"), reader.flag("sensitive", false), reader.flag("nullable", true), takesText,
-                reader.conditions("validation"), block.at());
+        boolean takesText = type.map(each -> each instanceof Type.Primitive && !each.isDynamic())
+                .orElse(true);
+        var variable = new ModuleConfig.InputVariable(
+                block.labels().getFirst(),
+                type.orElse(Type.DYNAMIC),
+                reader.optional("default"),
+                reader.flag("sensitive", false),
+                reader.flag("nullable", true),
+                takesText,
+                reader.conditions("validation"),
+                block.at());
         reader.refuseRest();
         return variable;
     }
@@ -103,8 +122,12 @@ final class ModuleReader {
     private ModuleConfig.Output output(Block block) {
         BlockReader reader = reader(block.body());
         reader.optional("description");
-        var output = new ModuleConfig.Output(reader.required("value"), reader.flag("sensitive", false),
-                reader.references("depends_on"), reader.conditions("precondition"), block.at());
+        var output = new ModuleConfig.Output(
+                reader.required("value"),
+                reader.flag("sensitive", false),
+                reader.references("depends_on"),
+                reader.conditions("precondition"),
+                block.at());
         reader.refuseRest();
         return output;
     }
@@ -113,7 +136,8 @@ final class ModuleReader {
         BlockReader reader = reader(block.body());
         boolean isData = block.type().equals("data");
         String type = block.labels().getFirst();
-        ProviderAddress provider = reader.optional("provider").map(providers::resolve)
+        ProviderAddress provider = reader.optional("provider")
+                .map(providers::resolve)
                 .orElseGet(() -> providers.resolve(type.split("_", 2)[0], block.at()));
         Repetition repetition = reader.repetition();
         List<Reference> dependsOn = reader.references("depends_on");
@@ -121,10 +145,21 @@ final class ModuleReader {
         if (lifecycles.size() > 1) {
             diagnostics.error(lifecycles.get(1).at(), "a resource can have only one lifecycle block");
         }
-        Body lifecycle = lifecycles.isEmpty() ? new Body(List.of(), List.of(), block.at()) : lifecycles.getFirst().body();
+        Body lifecycle = lifecycles.isEmpty()
+                ? new Body(List.of(), List.of(), block.at())
+                : lifecycles.getFirst().body();
         reader.refuseBlocks("provisioner", "connection");
-        return new ResourceConfig(prefix, isData, type, block.labels().get(1), provider, repetition, reader.rest(),
-                dependsOn, lifecycle(reader(lifecycle), isData), block.at());
+        return new ResourceConfig(
+                prefix,
+                isData,
+                type,
+                block.labels().get(1),
+                provider,
+                repetition,
+                reader.rest(),
+                dependsOn,
+                lifecycle(reader(lifecycle), isData),
+                block.at());
     }
 
     private ResourceConfig.Lifecycle lifecycle(BlockReader reader, boolean isData) {
@@ -136,9 +171,14 @@ final class ModuleReader {
         }
         boolean ignoresAll = reader.optional("ignore_changes").orElse(null) instanceof Expr.Variable word
                 && word.name().equals("all");
-        var lifecycle = new ResourceConfig.Lifecycle(reader.flag("create_before_destroy", false),
-                reader.flag("prevent_destroy", false), ignoresAll, ignoresAll ? List.of() : reader.references("ignore_changes"),
-                reader.list("replace_triggered_by"), before, after);
+        var lifecycle = new ResourceConfig.Lifecycle(
+                reader.flag("create_before_destroy", false),
+                reader.flag("prevent_destroy", false),
+                ignoresAll,
+                ignoresAll ? List.of() : reader.references("ignore_changes"),
+                reader.list("replace_triggered_by"),
+                before,
+                after);
         reader.refuseRest();
         return lifecycle;
     }
@@ -148,8 +188,10 @@ final class ModuleReader {
         String name = block.labels().getFirst();
         Optional<String> source = reader.text("source").filter(text -> text.startsWith("./") || text.startsWith("../"));
         if (source.isEmpty() || reader.optional("version").isPresent()) {
-            diagnostics.error(block.at(), "only local modules are supported: source must begin with ./ or ../, and has"
-                    + " no version; copy the module into a folder");
+            diagnostics.error(
+                    block.at(),
+                    "only local modules are supported: source must begin with ./ or ../, and has"
+                            + " no version; copy the module into a folder");
             return Optional.empty();
         }
         Repetition repetition = reader.repetition();
@@ -158,14 +200,17 @@ final class ModuleReader {
         Map<String, Attribute> arguments = new LinkedHashMap<>();
         reader.rest().attributes().forEach(each -> arguments.put(each.name(), each));
         Path called = folder.resolve(source.get()).normalize();
-        return loader.module(prefix + "module." + name + ".", called, passed, block.at()).map(module -> {
-            module.variables().values().forEach(variable -> {
-                if (reader.optional(variable.name()).isEmpty() && variable.fallback().isEmpty()) {
-                    diagnostics.error(block.at(), "the module requires the argument \"" + variable.name() + "\"");
-                }
-            });
-            reader.refuseRest();
-            return new ModuleConfig.Call(name, repetition, arguments, dependsOn, module, block.at());
-        });
+        return loader.module(prefix + "module." + name + ".", called, passed, block.at())
+                .map(module -> {
+                    module.variables().values().forEach(variable -> {
+                        if (reader.optional(variable.name()).isEmpty()
+                                && variable.fallback().isEmpty()) {
+                            diagnostics.error(
+                                    block.at(), "the module requires the argument \"" + variable.name() + "\"");
+                        }
+                    });
+                    reader.refuseRest();
+                    return new ModuleConfig.Call(name, repetition, arguments, dependsOn, module, block.at());
+                });
     }
 }

@@ -24,7 +24,8 @@ final class ProviderNames {
     private final Map<String, String> sources = new HashMap<>();
 
     /// @param inherited by `name` or `name.alias`
-    ProviderNames(ConfigLoader loader, Map<String, ProviderAddress> inherited, boolean isRoot, Diagnostics diagnostics) {
+    ProviderNames(
+            ConfigLoader loader, Map<String, ProviderAddress> inherited, boolean isRoot, Diagnostics diagnostics) {
         this.loader = loader;
         this.inherited = inherited;
         this.isRoot = isRoot;
@@ -38,10 +39,13 @@ final class ProviderNames {
             Optional<String> version;
             if (entry.expression() instanceof Expr.ObjectOf) {
                 List<Attribute> fields = new ArrayList<>();
-                all.items(entry.name()).forEach(item -> all.literal(item.key(), Type.STRING, "the key")
-                        .ifPresent(key -> fields.add(new Attribute(key.asString(), item.value(), item.key().at()))));
+                all.items(entry.name())
+                        .forEach(item -> all.literal(item.key(), Type.STRING, "the key")
+                                .ifPresent(key -> fields.add(new Attribute(
+                                        key.asString(), item.value(), item.key().at()))));
                 BlockReader reader = new BlockReader(new Body(fields, List.of(), entry.at()), diagnostics);
-                reader.text("source").ifPresent(source -> sources.put(entry.name(), ProviderAddress.fullSource(source)));
+                reader.text("source")
+                        .ifPresent(source -> sources.put(entry.name(), ProviderAddress.fullSource(source)));
                 version = reader.text("version");
                 reader.references("configuration_aliases");
                 reader.refuseRest();
@@ -56,15 +60,18 @@ final class ProviderNames {
     /// Reads a `provider` block.
     void configure(Block block) {
         if (!isRoot) {
-            diagnostics.error(block.at(), "provider blocks are supported only in the root module; move the block"
-                    + " there, and pass it with `providers`");
+            diagnostics.error(
+                    block.at(),
+                    "provider blocks are supported only in the root module; move the block"
+                            + " there, and pass it with `providers`");
             return;
         }
         BlockReader reader = new BlockReader(block.body(), diagnostics);
         String source = source(block.labels().getFirst());
         reader.text("version").ifPresent(constraint -> loader.requireVersion(source, constraint));
-        reader.optional("for_each").ifPresent(
-                given -> diagnostics.error(given.at(), "for_each is not supported for providers; use OpenTofu for this stack"));
+        reader.optional("for_each")
+                .ifPresent(given -> diagnostics.error(
+                        given.at(), "for_each is not supported for providers; use OpenTofu for this stack"));
         loader.addProvider(new ProviderAddress(source, reader.text("alias").orElse("")), reader.rest());
     }
 
@@ -79,7 +86,8 @@ final class ProviderNames {
         ProviderAddress passed = inherited.get(name);
         if (passed != null) {
             if (!passed.normalized().source().equals(own.normalized().source())) {
-                diagnostics.error(at, "the module gets " + passed.source() + " as " + name + ", but requires " + own.source());
+                diagnostics.error(
+                        at, "the module gets " + passed.source() + " as " + name + ", but requires " + own.source());
             }
             return passed;
         }
@@ -98,10 +106,13 @@ final class ProviderNames {
     }
 
     private String nameOf(Expr given) {
-        if (given instanceof Expr.Literal literal && literal.value().type().equals(Type.STRING) && literal.value().isPresent()) {
+        if (given instanceof Expr.Literal literal
+                && literal.value().type().equals(Type.STRING)
+                && literal.value().isPresent()) {
             return literal.value().asString();
         }
-        Optional<Reference> reference = Reference.of(given).filter(each -> each.steps().size() <= 1);
+        Optional<Reference> reference =
+                Reference.of(given).filter(each -> each.steps().size() <= 1);
         if (reference.isEmpty()) {
             diagnostics.error(given.at(), "a provider is named like `local` or `local.alias`");
         }

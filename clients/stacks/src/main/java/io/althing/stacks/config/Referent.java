@@ -24,7 +24,8 @@ public sealed interface Referent {
     static Referent of(Reference reference, ModuleConfig module) {
         List<String> names = reference.names();
         String name = names.size() > 1 ? names.get(1) : "";
-        String shown = String.join(".", names.subList(0, Math.min(names.size(), reference.root().equals("data") ? 3 : 2)));
+        String shown = String.join(
+                ".", names.subList(0, Math.min(names.size(), reference.root().equals("data") ? 3 : 2)));
         Referent missing = new Missing(shown + " is not declared in this module");
         return switch (reference.root()) {
             case "var" -> module.variables().containsKey(name) ? new OfVariable(name) : missing;

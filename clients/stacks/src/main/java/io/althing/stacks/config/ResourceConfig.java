@@ -14,13 +14,27 @@ import java.util.List;
 ///
 /// @param prefix of its module
 /// @param body without the arguments and blocks that are meant for the engine
-public record ResourceConfig(String prefix, boolean isData, String type, String name, ProviderAddress provider,
-        Repetition repetition, Body body, List<Reference> dependsOn, Lifecycle lifecycle, Location at) {
+public record ResourceConfig(
+        String prefix,
+        boolean isData,
+        String type,
+        String name,
+        ProviderAddress provider,
+        Repetition repetition,
+        Body body,
+        List<Reference> dependsOn,
+        Lifecycle lifecycle,
+        Location at) {
     /// A `lifecycle` block.
     ///
     /// @param ignored paths of attributes
-    public record Lifecycle(boolean createsBeforeDestroy, boolean preventsDestroy, boolean ignoresAll,
-            List<Reference> ignored, List<Expr> replaceTriggers, List<CustomCondition> preconditions,
+    public record Lifecycle(
+            boolean createsBeforeDestroy,
+            boolean preventsDestroy,
+            boolean ignoresAll,
+            List<Reference> ignored,
+            List<Expr> replaceTriggers,
+            List<CustomCondition> preconditions,
             List<CustomCondition> postconditions) {}
 
     /// Returns the name within the module, such as `data.local_file.a`.

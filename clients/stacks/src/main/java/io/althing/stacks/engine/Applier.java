@@ -35,7 +35,11 @@ final class Applier implements GraphWalk.Visitor<String> {
         this.plan = plan;
         this.state = new WorkingState(plan.basis(), writer);
         this.listeners = List.of(writer.listener(), listener);
-        Set<String> nodes = plan.options().destroys() ? Set.of() : new PlanSelection(context, plan.options(), plan.basis().state().objects()).nodes();
+        Set<String> nodes = plan.options().destroys()
+                ? Set.of()
+                : new PlanSelection(
+                                context, plan.options(), plan.basis().state().objects())
+                        .nodes();
         this.graph = new ApplyGraph(context, plan, nodes);
         this.applier = new ObjectApplier(context, plan, state);
         this.outputs = new TreeMap<>(plan.basis().state().outputs());
@@ -57,29 +61,36 @@ final class Applier implements GraphWalk.Visitor<String> {
         if (!isDone && (isStopped() || problems.all().isEmpty())) {
             problems.add("the apply was interrupted; apply again to continue");
         }
-        steps.keySet().stream().filter(step -> !statuses.containsKey(step)).forEach(step -> report(step, Status.SKIPPED, "an interrupt"));
+        steps.keySet().stream()
+                .filter(step -> !statuses.containsKey(step))
+                .forEach(step -> report(step, Status.SKIPPED, "an interrupt"));
         if (plan.options().destroys() && plan.options().targets().isEmpty()) {
             state.dropDataSources();
         }
         save();
-        state.unknownCreations().forEach(address -> problems.add(address + ": the outcome of its creation is unknown. If"
-                + " it exists, use `ctl stack import`; if not, apply with --assume-not-created"));
+        state.unknownCreations()
+                .forEach(address -> problems.add(address + ": the outcome of its creation is unknown. If"
+                        + " it exists, use `ctl stack import`; if not, apply with --assume-not-created"));
         List<String> all = problems.all();
-        String summary = (all.isEmpty() ? "Apply complete!" : "Apply failed.") + " Resources: " + done("create") + " added, "
-                + done("update") + " changed, " + done("delete") + " destroyed.";
+        String summary = (all.isEmpty() ? "Apply complete!" : "Apply failed.") + " Resources: " + done("create")
+                + " added, " + done("update") + " changed, " + done("delete") + " destroyed.";
         listeners.forEach(each -> each.finished(all.isEmpty(), summary));
-        return new ApplyResult(summary, all);
+        return new ApplyResult(summary, all, outputs);
     }
 
     private long done(String action) {
-        return statuses.entrySet().stream().filter(each -> each.getValue() == Status.DONE && each.getKey().action().equals(action)).count();
+        return statuses.entrySet().stream()
+                .filter(each ->
+                        each.getValue() == Status.DONE && each.getKey().action().equals(action))
+                .count();
     }
 
     private void save() {
         try {
             state.save(outputs);
         } catch (RuntimeException e) {
-            problems.add("the state could not be saved: " + Problems.describe(e) + ". The next apply continues from the journal");
+            problems.add("the state could not be saved: " + Problems.describe(e)
+                    + ". The next apply continues from the journal");
             try {
                 // A temporary file is readable only by its owner.
                 Path file = Files.createTempFile(context.configuration().folder(), "errored-", ".tfstate");
@@ -109,7 +120,11 @@ final class Applier implements GraphWalk.Visitor<String> {
         Step step = work.step();
         report(step, Status.RUNNING, "");
         try {
-            Problems.about(context.resource(step.address().resource().block()), step.address(), () -> applier.apply(work)).run();
+            Problems.about(
+                            context.resource(step.address().resource().block()),
+                            step.address(),
+                            () -> applier.apply(work))
+                    .run();
         } catch (RuntimeException e) {
             report(step, Status.FAILED, Problems.describe(e));
             throw e;
@@ -132,7 +147,10 @@ final class Applier implements GraphWalk.Visitor<String> {
         ApplyGraph.Work work = graph.works.get(node);
         ApplyGraph.Work cause = graph.works.get(becauseOf);
         if (work != null) {
-            report(work.step(), Status.SKIPPED, cause == null ? becauseOf : cause.step().address().toString());
+            report(
+                    work.step(),
+                    Status.SKIPPED,
+                    cause == null ? becauseOf : cause.step().address().toString());
         }
     }
 

@@ -50,11 +50,12 @@ final class ApplyGraph {
         plan.pending().forEach(this::add);
         if (!deleting.isEmpty()) {
             DependencyGraph<String> order = order(context.graph());
-            order.nodes().forEach(block -> order.dependenciesOf(block).forEach(dependency -> separate(block, dependency)));
+            order.nodes()
+                    .forEach(block -> order.dependenciesOf(block).forEach(dependency -> separate(block, dependency)));
         }
         if (!graph.cycles().isEmpty()) {
-            throw new StackException("these steps would wait for each other: " + graph.cycles().getFirst()
-                    + "; apply them in parts with --target");
+            throw new StackException("these steps would wait for each other: "
+                    + graph.cycles().getFirst() + "; apply them in parts with --target");
         }
     }
 
@@ -66,7 +67,8 @@ final class ApplyGraph {
             case DELETE -> delete(address, change);
             case REPLACE -> graph.depend(write("create", change, null), delete(address, change));
             case REPLACE_CREATING_FIRST -> {
-                ObjectAddress deposed = new ObjectAddress(address.resource(), UUID.randomUUID().toString().substring(0, 8));
+                ObjectAddress deposed = new ObjectAddress(
+                        address.resource(), UUID.randomUUID().toString().substring(0, 8));
                 graph.depend(delete(deposed, change), write("create", change, deposed));
             }
         }
@@ -106,11 +108,15 @@ final class ApplyGraph {
                 both.depend(block, each);
             }
         }
-        Stream.concat(writing.stream(), deleting.stream()).forEach(block -> config.resourcesBefore(block).forEach(each -> {
-            configured.depend(block, each);
-            both.depend(block, each);
-        }));
-        return Stream.of(both, stored).filter(each -> each.cycles().isEmpty()).findFirst().orElse(configured);
+        Stream.concat(writing.stream(), deleting.stream())
+                .forEach(block -> config.resourcesBefore(block).forEach(each -> {
+                    configured.depend(block, each);
+                    both.depend(block, each);
+                }));
+        return Stream.of(both, stored)
+                .filter(each -> each.cycles().isEmpty())
+                .findFirst()
+                .orElse(configured);
     }
 
     private void separate(String block, String dependency) {
@@ -137,8 +143,14 @@ final class ApplyGraph {
         Map<String, List<Step>> behind = new HashMap<>();
         Map<Step, List<Step>> steps = new LinkedHashMap<>();
         works.forEach((id, work) -> {
-            List<List<Step>> parts = graph.dependenciesOf(id).stream().map(node -> behind.computeIfAbsent(node, this::stepsAt)).toList();
-            steps.put(work.step(), parts.size() == 1 ? parts.getFirst() : parts.stream().flatMap(List::stream).distinct().toList());
+            List<List<Step>> parts = graph.dependenciesOf(id).stream()
+                    .map(node -> behind.computeIfAbsent(node, this::stepsAt))
+                    .toList();
+            steps.put(
+                    work.step(),
+                    parts.size() == 1
+                            ? parts.getFirst()
+                            : parts.stream().flatMap(List::stream).distinct().toList());
         });
         return steps;
     }

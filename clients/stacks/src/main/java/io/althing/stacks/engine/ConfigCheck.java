@@ -37,8 +37,11 @@ final class ConfigCheck {
 
     void run() {
         context.graph().resources().values().forEach(this::findSchema);
-        Evaluation evaluation = context.evaluation(Evaluation.Stage.CHECK, (resource, _) ->
-                schemas.containsKey(resource.block()) ? Value.unknown(schemas.get(resource.block()).type()) : Value.UNKNOWN);
+        Evaluation evaluation = context.evaluation(
+                Evaluation.Stage.CHECK,
+                (resource, _) -> schemas.containsKey(resource.block())
+                        ? Value.unknown(schemas.get(resource.block()).type())
+                        : Value.UNKNOWN);
         context.graph().graph().nodes().forEach(evaluation::settle);
         context.configuration().providers().forEach((address, body) -> {
             if (isAvailable(address, body.at())) {
@@ -49,7 +52,8 @@ final class ConfigCheck {
         context.graph().resources().forEach((block, resource) -> {
             BlockSchema schema = schemas.get(block);
             if (schema != null) {
-                Value config = decode(resource, schema, evaluation.scopes(resource.prefix()).getFirst());
+                Value config = decode(
+                        resource, schema, evaluation.scopes(resource.prefix()).getFirst());
                 validations.add(new GraphWalk.Task(resource.provider().type(), () -> validate(resource, config)));
             }
         });
@@ -69,14 +73,17 @@ final class ConfigCheck {
             }
         });
         errors.all().stream()
-                .sorted(Comparator.<Diagnostic, String>comparing(each -> each.at().file()).thenComparing(each -> each.at().line()))
+                .sorted(Comparator.<Diagnostic, String>comparing(
+                                each -> each.at().file())
+                        .thenComparing(each -> each.at().line()))
                 .forEach(each -> problems.add(each.toString()));
         problems.throwIfAny();
     }
 
     private boolean isAvailable(ProviderAddress address, Location at) {
         try {
-            return !missingProviders.contains(address.source()) && context.providers().schema(address) != null;
+            return !missingProviders.contains(address.source())
+                    && context.providers().schema(address) != null;
         } catch (ProviderException e) {
             missingProviders.add(address.source());
             errors.error(at, String.valueOf(e.getMessage()));
@@ -95,8 +102,10 @@ final class ConfigCheck {
     }
 
     private Value decode(ResourceConfig resource, BlockSchema schema, ModuleScope scope) {
-        Map<String, Value> symbols = scope.instances(resource).values().iterator().next();
-        ResourceInstance instance = new ResourceInstance(resource, scope, resource.address(scope.path(), InstanceKey.NONE), symbols);
+        Map<String, Value> symbols =
+                scope.instances(resource).values().iterator().next();
+        ResourceInstance instance =
+                new ResourceInstance(resource, scope, resource.address(scope.path(), InstanceKey.NONE), symbols);
         instance.requireAfter(Value.unknown(schema.type()));
         for (Reference ignored : resource.lifecycle().ignored()) {
             if (!schema.type().attributes().containsKey(ignored.root())) {
@@ -105,7 +114,8 @@ final class ConfigCheck {
         }
         for (Expr trigger : resource.lifecycle().replaceTriggers()) {
             if (ReplaceTrigger.of(trigger, instance).isEmpty()) {
-                errors.error(trigger.at(), "replace_triggered_by takes only resources of this module, and their attributes");
+                errors.error(
+                        trigger.at(), "replace_triggered_by takes only resources of this module, and their attributes");
             }
         }
         return instance.decode(schema);

@@ -52,9 +52,12 @@ final class ObjectApplier {
         this.state = state;
         this.evaluation = context.evaluationOf(state::get);
         this.before = context.evaluationOf(plan.refreshed()::get);
-        this.unknownCreations = plan.options().assumesNotCreated() ? Set.of() : plan.basis().unknownCreations();
-        this.unchanged = plan.changes().stream().filter(each -> each.action() == PlannedAction.NO_OP)
-                .map(ResourceChange::address).collect(Collectors.toSet());
+        this.unknownCreations =
+                plan.options().assumesNotCreated() ? Set.of() : plan.basis().unknownCreations();
+        this.unchanged = plan.changes().stream()
+                .filter(each -> each.action() == PlannedAction.NO_OP)
+                .map(ResourceChange::address)
+                .collect(Collectors.toSet());
     }
 
     Evaluation evaluation() {
@@ -69,7 +72,9 @@ final class ObjectApplier {
     ProviderAddress providerOf(ApplyGraph.Work work) {
         ObjectAddress address = work.change().address();
         ResourceConfig resource = context.resource(address.resource().block());
-        return resource != null ? resource.provider() : requireNonNull(plan.refreshed().get(address)).provider();
+        return resource != null
+                ? resource.provider()
+                : requireNonNull(plan.refreshed().get(address)).provider();
     }
 
     /// Checks the conditions that could not be decided in the plan.
@@ -77,11 +82,15 @@ final class ObjectApplier {
         ResourceConfig resource = context.resource(node);
         if (resource == null) {
             evaluation.settle(node);
-        } else if (!resource.lifecycle().preconditions().isEmpty() || !resource.lifecycle().postconditions().isEmpty()) {
-            instancesOf(resource).values().stream().filter(each -> unchanged.contains(each.current())).forEach(each -> {
-                each.requireBefore();
-                each.requireAfter(ResourceDriver.peek(state.get(each.current()), context.providers().schema(resource)));
-            });
+        } else if (!resource.lifecycle().preconditions().isEmpty()
+                || !resource.lifecycle().postconditions().isEmpty()) {
+            instancesOf(resource).values().stream()
+                    .filter(each -> unchanged.contains(each.current()))
+                    .forEach(each -> {
+                        each.requireBefore();
+                        each.requireAfter(ResourceDriver.peek(
+                                state.get(each.current()), context.providers().schema(resource)));
+                    });
         }
     }
 
@@ -95,7 +104,8 @@ final class ObjectApplier {
             delete(address, context.providers().driver(providerOf(work), address.resource(), before));
             return;
         }
-        ResourceConfig resource = requireNonNull(context.resource(address.resource().block()));
+        ResourceConfig resource =
+                requireNonNull(context.resource(address.resource().block()));
         ResourceInstance instance = instancesOf(resource).get(address.resource());
         if (instance == null) {
             throw changedSincePlan();
@@ -133,9 +143,12 @@ final class ObjectApplier {
         if (!applied.state().value().isPresent()) {
             state.record(Kind.NOT_CREATED, address, null);
         } else {
-            StoredObject object = ordered(driver.store(StoredObject.empty(resource.provider()), applied.state()), resource);
+            StoredObject object =
+                    ordered(driver.store(StoredObject.empty(resource.provider()), applied.state()), resource);
             ObjectAddress deposed = work.deposed();
-            state.record(deposed == null ? Kind.CREATED : Kind.REPLACED, deposed == null ? address : deposed,
+            state.record(
+                    deposed == null ? Kind.CREATED : Kind.REPLACED,
+                    deposed == null ? address : deposed,
                     applied.errors().isEmpty() ? object : object.tainted());
         }
         return result(applied);
@@ -146,13 +159,17 @@ final class ObjectApplier {
         StoredObject object = requireNonNull(state.get(address));
         Stored prior = stored(object, driver);
         ResourceDriver.Proposal proposal = propose(work, prior, resource, driver, config);
-        Provider.Applied applied = new Provider.Applied(new Stored(proposal.planned().value(), prior.privateData()), List.of(), false);
+        Provider.Applied applied =
+                new Provider.Applied(new Stored(proposal.planned().value(), prior.privateData()), List.of(), false);
         if (!ValuePaths.isSame(prior.value(), proposal.planned().value())) {
             state.intend(Kind.UPDATING, address);
             applied = driver.apply(prior, proposal);
         }
         if (applied.state().value().isPresent()) {
-            state.record(Kind.STORED, address, driver.store(applied.errors().isEmpty() ? ordered(object, resource) : object, applied.state()));
+            state.record(
+                    Kind.STORED,
+                    address,
+                    driver.store(applied.errors().isEmpty() ? ordered(object, resource) : object, applied.state()));
         }
         return result(applied);
     }
@@ -170,9 +187,11 @@ final class ObjectApplier {
     }
 
     /// Plans again, now that all values are known. The result must be what the user has approved.
-    private static ResourceDriver.Proposal propose(ApplyGraph.Work work, Stored prior, ResourceConfig resource, ResourceDriver driver, Value config) {
+    private static ResourceDriver.Proposal propose(
+            ApplyGraph.Work work, Stored prior, ResourceConfig resource, ResourceDriver driver, Value config) {
         ResourceDriver.Proposal proposal = driver.propose(prior, config, resource.lifecycle());
-        if (!proposal.forcing().isEmpty() || !ValuePaths.fits(work.change().after(), proposal.planned().value(), true)) {
+        if (!proposal.forcing().isEmpty()
+                || !ValuePaths.fits(work.change().after(), proposal.planned().value(), true)) {
             throw changedSincePlan();
         }
         return proposal;
@@ -187,7 +206,8 @@ final class ObjectApplier {
     }
 
     private StoredObject ordered(StoredObject object, ResourceConfig resource) {
-        return object.withOrder(dependencies.computeIfAbsent(resource.block(), context.graph()::resourcesBefore),
+        return object.withOrder(
+                dependencies.computeIfAbsent(resource.block(), context.graph()::resourcesBefore),
                 plan.createdFirst().contains(resource.block()));
     }
 

@@ -37,16 +37,24 @@ final class ObjectPlanner {
     private final Set<String> changingBlocks = ConcurrentHashMap.newKeySet();
 
     /// @param objects the state, which this refreshes
-    ObjectPlanner(StackContext context, PlanOptions options, Map<ObjectAddress, StoredObject> objects, Set<String> createdFirst) {
+    ObjectPlanner(
+            StackContext context,
+            PlanOptions options,
+            Map<ObjectAddress, StoredObject> objects,
+            Set<String> createdFirst) {
         this.context = context;
         this.options = options;
         this.objects = objects;
         this.createdFirst = createdFirst;
-        this.replacements = options.replacements().stream().map(ResourceAddress::parse).collect(Collectors.toSet());
+        this.replacements =
+                options.replacements().stream().map(ResourceAddress::parse).collect(Collectors.toSet());
         this.evaluation = context.evaluation(Evaluation.Stage.PLAN, (resource, address) -> {
             ResourceChange change = changes.get(ObjectAddress.current(address));
-            return change != null && !options.destroys() ? change.after()
-                    : ResourceDriver.peek(objects.get(ObjectAddress.current(address)), context.providers().schema(resource));
+            return change != null && !options.destroys()
+                    ? change.after()
+                    : ResourceDriver.peek(
+                            objects.get(ObjectAddress.current(address)),
+                            context.providers().schema(resource));
         });
     }
 
@@ -78,7 +86,9 @@ final class ObjectPlanner {
         context.providers().validate(resource, config);
         ResourceChange change = resource.isData() ? read(instance, driver, config) : change(instance, driver, config);
         if (change.action() == PlannedAction.NO_OP && !resource.isData()) {
-            objects.computeIfPresent(instance.current(), (_, object) -> object.withOrder(dependencies, createdFirst.contains(resource.block())));
+            objects.computeIfPresent(
+                    instance.current(),
+                    (_, object) -> object.withOrder(dependencies, createdFirst.contains(resource.block())));
         }
         instance.requireAfter(change.after());
         if (!options.destroys()) {
@@ -88,14 +98,23 @@ final class ObjectPlanner {
 
     private ResourceChange read(ResourceInstance instance, ResourceDriver driver, Value config) {
         Value none = driver.absent().value();
-        boolean waits = !options.destroys() && !Collections.disjoint(context.graph().awaitedBy(instance.resource()), changingBlocks);
+        boolean waits = !options.destroys()
+                && !Collections.disjoint(context.graph().awaitedBy(instance.resource()), changingBlocks);
         if (waits || !config.isWhollyKnown()) {
             objects.remove(instance.current());
-            return ResourceChange.of(instance.current(), PlannedAction.READ, none, driver.unreadData(config),
-                    config.isWhollyKnown() ? "depends on a resource with changes pending" : "config refers to values not yet known");
+            return ResourceChange.of(
+                    instance.current(),
+                    PlannedAction.READ,
+                    none,
+                    driver.unreadData(config),
+                    config.isWhollyKnown()
+                            ? "depends on a resource with changes pending"
+                            : "config refers to values not yet known");
         }
         Value value = driver.readData(config);
-        objects.put(instance.current(), driver.store(StoredObject.empty(instance.resource().provider()), new Stored(value)));
+        objects.put(
+                instance.current(),
+                driver.store(StoredObject.empty(instance.resource().provider()), new Stored(value)));
         return ResourceChange.of(instance.current(), PlannedAction.NO_OP, value, value, "");
     }
 
@@ -111,9 +130,11 @@ final class ObjectPlanner {
         }
         String reason = reasonToReplace(instance);
         if (!reason.isEmpty() || !proposal.forcing().isEmpty()) {
-            PlannedAction action =
-                    createdFirst.contains(instance.resource().block()) ? PlannedAction.REPLACE_CREATING_FIRST : PlannedAction.REPLACE;
-            Value replacement = driver.propose(driver.absent(), config, lifecycle).planned().value();
+            PlannedAction action = createdFirst.contains(instance.resource().block())
+                    ? PlannedAction.REPLACE_CREATING_FIRST
+                    : PlannedAction.REPLACE;
+            Value replacement =
+                    driver.propose(driver.absent(), config, lifecycle).planned().value();
             return new ResourceChange(address, action, before, replacement, proposal.forcing(), reason);
         }
         if (!ValuePaths.isSame(before, after)) {
@@ -121,7 +142,8 @@ final class ObjectPlanner {
         }
         return ResourceDriver.hasSameMarks(before, after)
                 ? ResourceChange.of(address, PlannedAction.NO_OP, before, before, "")
-                : ResourceChange.of(address, PlannedAction.UPDATE, before, after, "only what is marked as sensitive changes");
+                : ResourceChange.of(
+                        address, PlannedAction.UPDATE, before, after, "only what is marked as sensitive changes");
     }
 
     private String reasonToReplace(ResourceInstance instance) {
@@ -132,7 +154,8 @@ final class ObjectPlanner {
             return "as requested";
         }
         boolean isTriggered = instance.resource().lifecycle().replaceTriggers().stream()
-                .anyMatch(each -> ReplaceTrigger.of(each, instance).orElseThrow().fires(instance.scope(), changes));
+                .anyMatch(
+                        each -> ReplaceTrigger.of(each, instance).orElseThrow().fires(instance.scope(), changes));
         return isTriggered ? "due to changes in replace_triggered_by" : "";
     }
 
@@ -144,9 +167,13 @@ final class ObjectPlanner {
         ResourceDriver driver = context.providers().driver(provider, address.resource(), evaluation);
         Value before = refresh(address, provider, driver).value();
         if (!before.isNull()) {
-            String reason = options.destroys() ? "" : address.isDeposed() ? "left over from a replacement"
-                    : "because " + address + " is not in the configuration";
-            add(ResourceChange.of(address, PlannedAction.DELETE, before, driver.absent().value(), reason));
+            String reason = options.destroys()
+                    ? ""
+                    : address.isDeposed()
+                            ? "left over from a replacement"
+                            : "because " + address + " is not in the configuration";
+            add(ResourceChange.of(
+                    address, PlannedAction.DELETE, before, driver.absent().value(), reason));
         }
     }
 
@@ -162,7 +189,8 @@ final class ObjectPlanner {
             drift.put(address, ResourceChange.of(address, PlannedAction.DELETE, stored.value(), now.value(), ""));
             return driver.absent();
         }
-        boolean isSameProvider = object.provider().normalized().equals(provider.normalized()) && provider.equals(provider.normalized());
+        boolean isSameProvider =
+                object.provider().normalized().equals(provider.normalized()) && provider.equals(provider.normalized());
         objects.put(address, driver.store(isSameProvider ? object : object.withProvider(provider), now));
         if (!ValuePaths.fits(stored.value(), now.value(), true)) {
             drift.put(address, ResourceChange.of(address, PlannedAction.UPDATE, stored.value(), now.value(), ""));
@@ -173,7 +201,10 @@ final class ObjectPlanner {
     private void add(ResourceChange change) {
         ResourceAddress address = change.address().resource();
         ResourceConfig resource = context.resource(address.block());
-        if (change.action().deletes() && !change.address().isDeposed() && resource != null && resource.lifecycle().preventsDestroy()) {
+        if (change.action().deletes()
+                && !change.address().isDeposed()
+                && resource != null
+                && resource.lifecycle().preventsDestroy()) {
             throw Problems.at(resource, address, "the plan would destroy it, but it has prevent_destroy");
         }
         changes.put(change.address(), change);

@@ -36,8 +36,12 @@ final class PlanSelection {
             return;
         }
         for (String target : options.targets()) {
-            String name = ResourceAddress.parts(target).stream().map(ModulePath.Call::name).collect(Collectors.joining("."));
-            List<String> matches = blocks.stream().filter(block -> (block + ".").startsWith(name + ".")).toList();
+            String name = ResourceAddress.parts(target).stream()
+                    .map(ModulePath.Call::name)
+                    .collect(Collectors.joining("."));
+            List<String> matches = blocks.stream()
+                    .filter(block -> (block + ".").startsWith(name + "."))
+                    .toList();
             if (matches.isEmpty() || !name.contains(".")) {
                 throw new StackException("--target " + target + " is neither in the configuration nor in the state");
             }
@@ -55,7 +59,8 @@ final class PlanSelection {
     private void addDependants(Map<ObjectAddress, StoredObject> objects) {
         objects.forEach((address, object) -> {
             String block = address.resource().block();
-            if (!Collections.disjoint(object.dependencies(), named) || !Collections.disjoint(context.graph().resourcesBefore(block), named)) {
+            if (!Collections.disjoint(object.dependencies(), named)
+                    || !Collections.disjoint(context.graph().resourcesBefore(block), named)) {
                 nodes.add(block);
             }
         });
@@ -63,7 +68,9 @@ final class PlanSelection {
 
     private void addOutput(String node) {
         Set<String> needed = context.graph().resourcesBefore(node);
-        boolean hasKeys = targets.stream().flatMap(List::stream).anyMatch(part -> !part.key().equals(InstanceKey.NONE));
+        boolean hasKeys = targets.stream()
+                .flatMap(List::stream)
+                .anyMatch(part -> !part.key().equals(InstanceKey.NONE));
         if (nodes.containsAll(needed) && !(hasKeys && !Collections.disjoint(needed, named))) {
             nodes.add(node);
             nodes.addAll(context.graph().graph().allDependenciesOf(node));
@@ -79,6 +86,8 @@ final class PlanSelection {
     }
 
     boolean covers(ResourceAddress address) {
-        return named.contains(address.block()) ? targets.stream().anyMatch(address::isWithin) : nodes.contains(address.block());
+        return named.contains(address.block())
+                ? targets.stream().anyMatch(address::isWithin)
+                : nodes.contains(address.block());
     }
 }

@@ -53,7 +53,9 @@ final class Planner implements GraphWalk.Visitor<String> {
         this.basis = basis;
         this.objects = new ConcurrentHashMap<>(basis.state().objects());
         basis.state().objects().keySet().forEach(this::followCount);
-        this.storedByBlock = objects.keySet().stream().sorted().collect(Collectors.groupingBy(each -> each.resource().block()));
+        this.storedByBlock = objects.keySet().stream()
+                .sorted()
+                .collect(Collectors.groupingBy(each -> each.resource().block()));
         this.selection = new PlanSelection(context, options, objects);
         this.createdFirst = createdFirst();
         this.planner = new ObjectPlanner(context, options, objects, createdFirst);
@@ -67,7 +69,8 @@ final class Planner implements GraphWalk.Visitor<String> {
         }
         boolean isCounted = resource.repetition() instanceof Repetition.ByCount;
         InstanceKey first = new InstanceKey.Index(0);
-        ObjectAddress next = new ObjectAddress(address.resource().withKey(isCounted ? first : InstanceKey.NONE), address.deposed());
+        ObjectAddress next =
+                new ObjectAddress(address.resource().withKey(isCounted ? first : InstanceKey.NONE), address.deposed());
         if (address.resource().key().equals(isCounted ? InstanceKey.NONE : first) && !objects.containsKey(next)) {
             objects.put(next, requireNonNull(objects.remove(address)));
         }
@@ -76,7 +79,8 @@ final class Planner implements GraphWalk.Visitor<String> {
     /// What such a block depends on must be treated alike, or the steps would form a cycle.
     private Set<String> createdFirst() {
         Deque<String> open = new ArrayDeque<>();
-        context.graph().resources().values().stream().filter(each -> each.lifecycle().createsBeforeDestroy())
+        context.graph().resources().values().stream()
+                .filter(each -> each.lifecycle().createsBeforeDestroy())
                 .forEach(each -> open.add(each.block()));
         objects.forEach((address, object) -> {
             String block = address.resource().block();
@@ -89,7 +93,9 @@ final class Planner implements GraphWalk.Visitor<String> {
             String block = open.removeFirst();
             if (blocks.add(block)) {
                 open.addAll(context.graph().resourcesBefore(block));
-                stored(block).forEach(each -> open.addAll(requireNonNull(objects.get(each)).dependencies()));
+                stored(block)
+                        .forEach(each ->
+                                open.addAll(requireNonNull(objects.get(each)).dependencies()));
             }
         }
         return blocks;
@@ -106,16 +112,28 @@ final class Planner implements GraphWalk.Visitor<String> {
             graph.add(node);
             all.dependenciesOf(node).forEach(each -> graph.depend(node, each));
         }
-        objects.forEach((address, object) -> graph.depend(address.resource().block(), context.providerOf(address, object).normalized().toString()));
-        context.configuration().providers().keySet().forEach(each -> providerInputs.addAll(all.allDependenciesOf(each.toString())));
+        objects.forEach((address, object) -> graph.depend(
+                address.resource().block(),
+                context.providerOf(address, object).normalized().toString()));
+        context.configuration()
+                .providers()
+                .keySet()
+                .forEach(each -> providerInputs.addAll(all.allDependenciesOf(each.toString())));
         boolean isDone = GraphWalk.run(graph, context.parallelism(), this);
         problems.throwIfAny();
         if (!isDone) {
             throw new StackException("the plan was interrupted");
         }
         planner.requireReplacements();
-        return new Plan(options, basis, context.configuration().fingerprint(), new TreeMap<>(objects), planner.changes(),
-                planner.drift(), outputs(), createdFirst);
+        return new Plan(
+                options,
+                basis,
+                context.configuration().fingerprint(),
+                new TreeMap<>(objects),
+                planner.changes(),
+                planner.drift(),
+                outputs(),
+                createdFirst);
     }
 
     @Override
@@ -123,22 +141,29 @@ final class Planner implements GraphWalk.Visitor<String> {
         ResourceConfig resource = context.resource(node);
         boolean isSelected = selection.nodes().contains(node);
         // To destroy, only the configuration of providers is needed.
-        boolean isEvaluated = options.destroys() ? providerInputs.contains(node) && (resource == null || resource.isData()) : isSelected;
+        boolean isEvaluated = options.destroys()
+                ? providerInputs.contains(node) && (resource == null || resource.isData())
+                : isSelected;
         List<GraphWalk.Task> tasks = new ArrayList<>();
         Map<ResourceAddress, ResourceInstance> instances = Map.of();
         if (isEvaluated && resource != null) {
             instances = ResourceInstance.allOf(resource, planner.evaluation());
             Set<String> dependencies = context.graph().resourcesBefore(node);
-            instances.values().stream().filter(each -> options.destroys() || selection.covers(each.address())).forEach(each ->
-                    tasks.add(new GraphWalk.Task(resource.provider().type(),
+            instances.values().stream()
+                    .filter(each -> options.destroys() || selection.covers(each.address()))
+                    .forEach(each -> tasks.add(new GraphWalk.Task(
+                            resource.provider().type(),
                             Problems.about(resource, each.address(), () -> planner.plan(each, dependencies)))));
         } else if (isEvaluated) {
             planner.evaluation().settle(node);
         }
         for (ObjectAddress address : stored(node)) {
-            if ((address.isDeposed() || !instances.containsKey(address.resource())) && selection.covers(address.resource())) {
+            if ((address.isDeposed() || !instances.containsKey(address.resource()))
+                    && selection.covers(address.resource())) {
                 ProviderAddress provider = context.providerOf(address, requireNonNull(objects.get(address)));
-                tasks.add(new GraphWalk.Task(provider.type(), Problems.about(resource, address, () -> planner.planRemoval(address, provider))));
+                tasks.add(new GraphWalk.Task(
+                        provider.type(),
+                        Problems.about(resource, address, () -> planner.planRemoval(address, provider))));
             }
         }
         return tasks;
@@ -166,7 +191,9 @@ final class Planner implements GraphWalk.Visitor<String> {
             Value after = selection.isWhole() ? Value.NULL : before;
             if (options.destroys() && !Collections.disjoint(context.graph().resourcesBefore(node), selection.nodes())) {
                 after = Value.NULL;
-            } else if (!options.destroys() && declared.contains(name) && selection.nodes().contains(node)) {
+            } else if (!options.destroys()
+                    && declared.contains(name)
+                    && selection.nodes().contains(node)) {
                 after = planner.evaluation().root().output(name);
             }
             if (!ValuePaths.isSame(before, after) || (!after.isNull() && before.isSensitive() != after.isSensitive())) {

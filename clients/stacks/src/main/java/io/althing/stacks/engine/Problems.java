@@ -32,8 +32,12 @@ final class Problems {
     }
 
     static String describe(Throwable failure) {
-        return failure instanceof HclException || failure instanceof StackException || failure instanceof ProviderException
-                || failure instanceof AlthingException ? String.valueOf(failure.getMessage()) : failure.toString();
+        return failure instanceof HclException
+                        || failure instanceof StackException
+                        || failure instanceof ProviderException
+                        || failure instanceof AlthingException
+                ? String.valueOf(failure.getMessage())
+                : failure.toString();
     }
 
     void add(Throwable failure) {

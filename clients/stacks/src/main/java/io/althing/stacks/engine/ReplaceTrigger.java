@@ -26,7 +26,8 @@ record ReplaceTrigger(ResourceConfig resource, List<Value> steps) {
         Expr rest = expression;
         while (true) {
             switch (rest) {
-                case Expr.Member member when member.target() instanceof Expr.Variable type -> {
+                case Expr.Member member
+                when member.target() instanceof Expr.Variable type -> {
                     return Optional.ofNullable(user.scope().module().resources().get(type.name() + "." + member.name()))
                             .map(resource -> new ReplaceTrigger(resource, steps));
                 }
@@ -50,13 +51,20 @@ record ReplaceTrigger(ResourceConfig resource, List<Value> steps) {
         List<Value> path = steps;
         if (!steps.isEmpty() && !(resource.repetition() instanceof Repetition.Once)) {
             Value key = steps.getFirst();
-            keys = List.of(key.type().equals(Type.NUMBER) ? new InstanceKey.Index(key.asInt()) : new InstanceKey.Name(key.asString()));
+            keys = List.of(
+                    key.type().equals(Type.NUMBER)
+                            ? new InstanceKey.Index(key.asInt())
+                            : new InstanceKey.Name(key.asString()));
             path = steps.subList(1, steps.size());
         }
         for (InstanceKey key : keys) {
             ResourceChange change = changes.get(ObjectAddress.current(resource.address(scope.path(), key)));
-            if (change != null && change.action() != PlannedAction.NO_OP && change.action() != PlannedAction.CREATE
-                    && (path.isEmpty() || !ValuePaths.isSame(ValuePaths.get(change.before(), path), ValuePaths.get(change.after(), path)))) {
+            if (change != null
+                    && change.action() != PlannedAction.NO_OP
+                    && change.action() != PlannedAction.CREATE
+                    && (path.isEmpty()
+                            || !ValuePaths.isSame(
+                                    ValuePaths.get(change.before(), path), ValuePaths.get(change.after(), path)))) {
                 return true;
             }
         }

@@ -12,7 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// One instance of a `resource` or `data` block, with what its expressions can see.
-record ResourceInstance(ResourceConfig resource, ModuleScope scope, ResourceAddress address, Map<String, Value> symbols) {
+record ResourceInstance(
+        ResourceConfig resource, ModuleScope scope, ResourceAddress address, Map<String, Value> symbols) {
     static Map<ResourceAddress, ResourceInstance> allOf(ResourceConfig resource, Evaluation evaluation) {
         Map<ResourceAddress, ResourceInstance> all = new LinkedHashMap<>();
         for (ModuleScope scope : evaluation.scopes(resource.prefix())) {

@@ -12,8 +12,10 @@ import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.plan.Plan;
 import io.althing.stacks.plan.PlanOptions;
 import io.althing.stacks.plan.SavedPlan;
+import io.althing.stacks.provider.PluginProvider;
 import io.althing.stacks.provider.Provider;
 import io.althing.stacks.provider.ProviderException;
+import io.althing.stacks.provider.ProviderFinder;
 import io.althing.stacks.resource.ProviderPool;
 import io.althing.stacks.resource.ResourceDriver;
 import io.althing.stacks.scope.Evaluation;
@@ -31,6 +33,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -59,19 +63,40 @@ public final class Stack implements AutoCloseable {
 
     /// Reads and checks the configuration, and starts the programs of its providers.
     public static Stack open(StackOptions options, StackBackend backend) {
-        return open(options, backend, (source, versions) -> PLUGIN);
+        ProviderFinder finder = new ProviderFinder(options.pluginDirs(), options.folder());
+        var timeouts = new PluginProvider.Timeouts(
+                PluginProvider.Timeouts.DEFAULT.start(), options.providerTimeout(), options.providerTimeout());
+        Set<String> warned = ConcurrentHashMap.newKeySet();
+        return open(
+                options,
+                backend,
+                (source, versions) -> PluginProvider.start(
+                        finder.find(source, versions).program().toAbsolutePath(),
+                        options.folder(),
+                        timeouts,
+                        warning -> {
+                            if (warned.add(warning)) {
+                                options.warnings().accept(warning);
+                            }
+                        }));
     }
 
     /// @param providers makes a provider from its source and its version constraint, or ""
-    public static Stack open(StackOptions options, StackBackend backend, BiFunction<String, String, Provider> providers) {
+    public static Stack open(
+            StackOptions options, StackBackend backend, BiFunction<String, String, Provider> providers) {
         Diagnostics errors = new Diagnostics();
         Configuration configuration = Configuration.load(options.folder(), errors);
         ConfigGraph graph = new ConfigGraph(configuration, errors);
-        Map<String, Value> inputs =
-                RootVariables.read(configuration, options.environment(), options.variableFiles(), options.variables(), errors);
-        ProviderPool pool = new ProviderPool(source ->
-                providers.apply(source, configuration.versions().getOrDefault(new ProviderAddress(source, "").normalized().source(), "")));
-        StackContext context = new StackContext(configuration, graph, inputs, pool, options.parallelism(), new AtomicBoolean());
+        Map<String, Value> inputs = RootVariables.read(
+                configuration, options.environment(), options.variableFiles(), options.variables(), errors);
+        ProviderPool pool = new ProviderPool(source -> providers.apply(
+                source,
+                configuration
+                        .versions()
+                        .getOrDefault(
+                                new ProviderAddress(source, "").normalized().source(), "")));
+        StackContext context =
+                new StackContext(configuration, graph, inputs, pool, options.parallelism(), new AtomicBoolean());
         try {
             new ConfigCheck(context, errors).run();
         } catch (RuntimeException e) {
@@ -114,9 +139,21 @@ public final class Stack implements AutoCloseable {
     /// Returns a plan in the form for a file, without sensitive variables.
     public SavedPlan save(Plan plan) {
         Map<String, String> variables = new HashMap<>(options.variables());
-        variables.keySet().removeIf(name -> requireNonNull(configuration().root().variables().get(name)).isSensitive());
-        return new SavedPlan(plan.options(), plan.basis().fingerprint(), plan.configuration(), plan.digest(), variables,
-                options.variableFiles().stream().map(file -> file.toAbsolutePath().toString()).toList(), plan.text());
+        variables
+                .keySet()
+                .removeIf(name -> requireNonNull(
+                                configuration().root().variables().get(name))
+                        .isSensitive());
+        return new SavedPlan(
+                plan.options(),
+                plan.basis().fingerprint(),
+                plan.configuration(),
+                plan.digest(),
+                variables,
+                options.variableFiles().stream()
+                        .map(file -> file.toAbsolutePath().toString())
+                        .toList(),
+                plan.text());
     }
 
     /// Plans again what was saved, and refuses if the result is another one.
@@ -140,7 +177,9 @@ public final class Stack implements AutoCloseable {
             if (!plan.configuration().equals(configuration().fingerprint())) {
                 throw stale("the .tf files have changed");
             }
-            if (!RecoveredState.of(backend.read()).fingerprint().equals(plan.basis().fingerprint())) {
+            if (!RecoveredState.of(backend.read())
+                    .fingerprint()
+                    .equals(plan.basis().fingerprint())) {
                 throw stale("the state has changed");
             }
             return new Applier(context, plan, requireNonNull(writer), listener).apply();
@@ -176,7 +215,8 @@ public final class Stack implements AutoCloseable {
                 throw Problems.at(resource, address, "the provider finds no object with this id");
             }
             WorkingState state = new WorkingState(basis, requireNonNull(writer));
-            state.record(JournalEntry.Kind.CREATED, current, driver.store(StoredObject.empty(resource.provider()), object));
+            state.record(
+                    JournalEntry.Kind.CREATED, current, driver.store(StoredObject.empty(resource.provider()), object));
             state.save(basis.state().outputs());
         } catch (ProviderException | HclException e) {
             throw Problems.at(resource, address, String.valueOf(e.getMessage()));

@@ -22,19 +22,27 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param inputs the variables of the root module
 /// @param stopped set when no further step may begin
-record StackContext(Configuration configuration, ConfigGraph graph, Map<String, Value> inputs, ProviderPool providers,
-        Parallelism parallelism, AtomicBoolean stopped) {
+record StackContext(
+        Configuration configuration,
+        ConfigGraph graph,
+        Map<String, Value> inputs,
+        ProviderPool providers,
+        Parallelism parallelism,
+        AtomicBoolean stopped) {
     Evaluation evaluation(Evaluation.Stage stage, BiFunction<ResourceConfig, ResourceAddress, Value> objects) {
         return new Evaluation(configuration, graph, stage, inputs, objects);
     }
 
     /// Returns an evaluation in which resources have their stored values.
     Evaluation evaluationOf(Function<ObjectAddress, @Nullable StoredObject> state) {
-        return evaluation(Evaluation.Stage.APPLY,
-                (resource, address) -> ResourceDriver.peek(state.apply(ObjectAddress.current(address)), providers.schema(resource)));
+        return evaluation(
+                Evaluation.Stage.APPLY,
+                (resource, address) ->
+                        ResourceDriver.peek(state.apply(ObjectAddress.current(address)), providers.schema(resource)));
     }
 
-    @Nullable ResourceConfig resource(String block) {
+    @Nullable
+    ResourceConfig resource(String block) {
         return graph.resources().get(block);
     }
 

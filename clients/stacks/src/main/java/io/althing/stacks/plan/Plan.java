@@ -8,11 +8,11 @@ import io.althing.stacks.state.StoredObject;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
 import java.util.List;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 
 /// What an apply would do, and the state that this was derived from.
 ///
@@ -22,14 +22,22 @@ import java.util.function.Predicate;
 /// @param changes for each object that was considered, in the order of addresses
 /// @param drift what has changed outside since the last apply
 /// @param createdFirst the blocks whose objects are destroyed after their replacements exist
-public record Plan(PlanOptions options, RecoveredState basis, String configuration,
-        SortedMap<ObjectAddress, StoredObject> refreshed, List<ResourceChange> changes, List<ResourceChange> drift,
-        List<OutputChange> outputs, Set<String> createdFirst) {
+public record Plan(
+        PlanOptions options,
+        RecoveredState basis,
+        String configuration,
+        SortedMap<ObjectAddress, StoredObject> refreshed,
+        List<ResourceChange> changes,
+        List<ResourceChange> drift,
+        List<OutputChange> outputs,
+        Set<String> createdFirst) {
     private static final int DIGEST_ROUNDS = 20_000;
 
     /// Returns the changes that do something.
     public List<ResourceChange> pending() {
-        return changes.stream().filter(change -> change.action() != PlannedAction.NO_OP).toList();
+        return changes.stream()
+                .filter(change -> change.action() != PlannedAction.NO_OP)
+                .toList();
     }
 
     public boolean hasChanges() {
@@ -66,13 +74,24 @@ public record Plan(PlanOptions options, RecoveredState basis, String configurati
     /// They cover sensitive values too, so the hash is a slow one, which hampers guessing.
     public String digest() {
         StringBuilder all = new StringBuilder(options.toString());
-        pending().forEach(change -> all.append('\n').append(change.address()).append(change.action())
-                .append(change.before().unmarked()).append(change.after().unmarked()));
-        outputs.forEach(output -> all.append('\n').append(output.name()).append(output.after().unmarked()));
-        var key = new PBEKeySpec(RecoveredState.fingerprintOf(all.toString()).toCharArray(),
-                basis.fingerprint().getBytes(UTF_8), DIGEST_ROUNDS, 256);
+        pending()
+                .forEach(change -> all.append('\n')
+                        .append(change.address())
+                        .append(change.action())
+                        .append(change.before().unmarked())
+                        .append(change.after().unmarked()));
+        outputs.forEach(output ->
+                all.append('\n').append(output.name()).append(output.after().unmarked()));
+        var key = new PBEKeySpec(
+                RecoveredState.fingerprintOf(all.toString()).toCharArray(),
+                basis.fingerprint().getBytes(UTF_8),
+                DIGEST_ROUNDS,
+                256);
         try {
-            return HexFormat.of().formatHex(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(key).getEncoded());
+            return HexFormat.of()
+                    .formatHex(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                            .generateSecret(key)
+                            .getEncoded());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }

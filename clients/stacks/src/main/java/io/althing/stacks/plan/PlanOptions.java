@@ -9,7 +9,8 @@ import java.util.List;
 /// @param replacements addresses of resource instances to replace although they have not changed
 /// @param assumesNotCreated whether the user has checked that the creations with an unknown
 ///     outcome have left nothing behind
-public record PlanOptions(boolean destroys, List<String> targets, List<String> replacements, boolean assumesNotCreated) {
+public record PlanOptions(
+        boolean destroys, List<String> targets, List<String> replacements, boolean assumesNotCreated) {
     public PlanOptions {
         targets = List.copyOf(targets);
         replacements = List.copyOf(replacements);

@@ -21,8 +21,9 @@ final class PlanText {
         }
         if (!plan.drift().isEmpty()) {
             parts.add("These objects have changed outside since the last apply:");
-            plan.drift().forEach(change ->
-                    parts.add(change(change, change.action().deletes() ? "has been deleted" : "has changed")));
+            plan.drift()
+                    .forEach(change ->
+                            parts.add(change(change, change.action().deletes() ? "has been deleted" : "has changed")));
         }
         if (!plan.pending().isEmpty()) {
             parts.add("Althing will perform the following actions:");
@@ -31,13 +32,20 @@ final class PlanText {
         }
         if (!plan.outputs().isEmpty()) {
             ValueDiff diff = new ValueDiff(Set.of());
-            int width = plan.outputs().stream().mapToInt(each -> each.name().length()).max().orElse(0);
-            plan.outputs().forEach(each -> diff.entry(2, ValueDiff.label(each.name(), width), each.before(), each.after(), List.of()));
+            int width = plan.outputs().stream()
+                    .mapToInt(each -> each.name().length())
+                    .max()
+                    .orElse(0);
+            plan.outputs()
+                    .forEach(each ->
+                            diff.entry(2, ValueDiff.label(each.name(), width), each.before(), each.after(), List.of()));
             parts.add("Changes to Outputs:\n" + diff.text());
         }
         if (!plan.hasChanges()) {
-            parts.add(plan.options().destroys() ? "No changes. No objects need to be destroyed."
-                    : "No changes. Your infrastructure matches the configuration.");
+            parts.add(
+                    plan.options().destroys()
+                            ? "No changes. No objects need to be destroyed."
+                            : "No changes. Your infrastructure matches the configuration.");
         }
         if (!plan.options().targets().isEmpty()) {
             parts.add("This plan is limited to its targets, so other changes may be pending.");
@@ -47,8 +55,11 @@ final class PlanText {
 
     private static String unknownCreations(Plan plan) {
         return "The outcome of these creations is unknown, so the objects may exist:\n"
-                + plan.basis().unknownCreations().stream().map(each -> "  ? " + each + "\n").collect(Collectors.joining())
-                + (plan.options().assumesNotCreated() ? "This plan assumes that they do not."
+                + plan.basis().unknownCreations().stream()
+                        .map(each -> "  ? " + each + "\n")
+                        .collect(Collectors.joining())
+                + (plan.options().assumesNotCreated()
+                        ? "This plan assumes that they do not."
                         : "Use `ctl stack import` for each that exists, then apply with --assume-not-created.\n"
                                 + "Until then, an apply leaves out these resources and what depends on them.");
     }
@@ -59,14 +70,20 @@ final class PlanText {
         diff.attributes(6, withoutEcho(address, change.before()), withoutEcho(address, change.after()));
         return "  # " + change.address() + " " + phrase + "\n"
                 + (change.reason().isEmpty() ? "" : "  # (" + change.reason() + ")\n")
-                + "%3s %s \"%s\" \"%s\" {\n".formatted(change.action().symbol, address.isData() ? "data" : "resource",
-                        address.type(), address.name())
+                + "%3s %s \"%s\" \"%s\" {\n"
+                        .formatted(
+                                change.action().symbol,
+                                address.isData() ? "data" : "resource",
+                                address.type(),
+                                address.name())
                 + diff.text() + "\n    }";
     }
 
     /// `terraform_data` copies its input to its output without the marks.
     private static Value withoutEcho(ResourceAddress address, Value object) {
-        boolean echoes = address.type().equals("terraform_data") && object.isPresent() && object.get("input").containsSensitive();
+        boolean echoes = address.type().equals("terraform_data")
+                && object.isPresent()
+                && object.get("input").containsSensitive();
         return echoes ? object.with("output", object.get("output").asSensitive()) : object;
     }
 }

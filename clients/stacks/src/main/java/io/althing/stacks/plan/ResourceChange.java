@@ -11,9 +11,15 @@ import java.util.Set;
 /// @param after a null value for an object that is destroyed; may have unknown parts
 /// @param forcing the paths of the attributes that force a replacement
 /// @param reason a clause such as `because it is tainted`, or empty
-public record ResourceChange(ObjectAddress address, PlannedAction action, Value before, Value after,
-        Set<List<Value>> forcing, String reason) {
-    public static ResourceChange of(ObjectAddress address, PlannedAction action, Value before, Value after, String reason) {
+public record ResourceChange(
+        ObjectAddress address,
+        PlannedAction action,
+        Value before,
+        Value after,
+        Set<List<Value>> forcing,
+        String reason) {
+    public static ResourceChange of(
+            ObjectAddress address, PlannedAction action, Value before, Value after, String reason) {
         return new ResourceChange(address, action, before, after, Set.of(), reason);
     }
 }

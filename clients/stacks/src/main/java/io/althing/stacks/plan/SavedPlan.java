@@ -18,8 +18,14 @@ import java.util.TreeMap;
 /// @param variables what was given on the command line, except for sensitive variables
 /// @param variableFiles the paths that were given on the command line
 /// @param text for reviewers
-public record SavedPlan(PlanOptions options, String state, String configuration, String digest,
-        Map<String, String> variables, List<String> variableFiles, String text) {
+public record SavedPlan(
+        PlanOptions options,
+        String state,
+        String configuration,
+        String digest,
+        Map<String, String> variables,
+        List<String> variableFiles,
+        String text) {
     private static final int FORMAT = 1;
 
     public String toJson() {
@@ -49,10 +55,17 @@ public record SavedPlan(PlanOptions options, String state, String configuration,
             Map<String, String> variables = new HashMap<>();
             json.get("variables").entries().forEach((name, value) -> variables.put(name, value.asString()));
             return new SavedPlan(
-                    new PlanOptions(json.get("destroy").asBool(), strings(json.get("targets")), strings(json.get("replace")),
+                    new PlanOptions(
+                            json.get("destroy").asBool(),
+                            strings(json.get("targets")),
+                            strings(json.get("replace")),
                             json.get("assume_not_created").asBool()),
-                    json.get("state").asString(), json.get("configuration").asString(), json.get("digest").asString(),
-                    variables, strings(json.get("variable_files")), String.join("\n", strings(json.get("text"))));
+                    json.get("state").asString(),
+                    json.get("configuration").asString(),
+                    json.get("digest").asString(),
+                    variables,
+                    strings(json.get("variable_files")),
+                    String.join("\n", strings(json.get("text"))));
         } catch (ValueException e) {
             throw new StackException("this file is no plan of `ctl stack plan --out`");
         }

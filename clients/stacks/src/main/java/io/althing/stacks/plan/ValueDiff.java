@@ -45,10 +45,17 @@ final class ValueDiff {
         String end = label.isEmpty() ? "," : after.isNull() && !before.isNull() ? " -> null" : "";
         Value shown = after.isNull() ? before : after;
         boolean isHidden = before.isSensitive() || after.isSensitive();
-        if (isHidden || !isAlike(before, after) || shown.parts().isEmpty() && before.parts().isEmpty()) {
-            boolean forces = !isSame && forcing.stream().anyMatch(each -> each.size() >= path.size() && each.subList(0, path.size()).equals(path));
+        if (isHidden
+                || !isAlike(before, after)
+                || shown.parts().isEmpty() && before.parts().isEmpty()) {
+            boolean forces = !isSame
+                    && forcing.stream()
+                            .anyMatch(each -> each.size() >= path.size()
+                                    && each.subList(0, path.size()).equals(path));
             boolean hidesBoth = before.containsSensitive() || after.containsSensitive();
-            String text = hidesBoth ? "(sensitive value)" : symbol.equals("~") ? inline(before) + " -> " + inline(after) : inline(shown);
+            String text = hidesBoth
+                    ? "(sensitive value)"
+                    : symbol.equals("~") ? inline(before) + " -> " + inline(after) : inline(shown);
             lines.add(start + text + end + (forces ? " # forces replacement" : ""));
             return;
         }
@@ -63,21 +70,31 @@ final class ValueDiff {
     }
 
     private static boolean isAlike(Value before, Value after) {
-        return after.isKnown() && (before.isNull() || after.isNull()
-                || (before.type().isMapping() && after.type().isMapping())
-                || (before.type().isSequence() && after.type().isSequence()));
+        return after.isKnown()
+                && (before.isNull()
+                        || after.isNull()
+                        || (before.type().isMapping() && after.type().isMapping())
+                        || (before.type().isSequence() && after.type().isSequence()));
     }
 
     private void entries(int indent, Value before, Value after, List<Value> path, boolean isMap) {
         SortedSet<String> names = new TreeSet<>(Value.TEXT_ORDER);
-        Stream.of(before, after).filter(Value::isPresent).forEach(each -> names.addAll(each.entries().keySet()));
+        Stream.of(before, after)
+                .filter(Value::isPresent)
+                .forEach(each -> names.addAll(each.entries().keySet()));
         names.removeIf(name -> part(before, name).isNull() && part(after, name).isNull());
         int all = names.size();
         UnaryOperator<String> spell = name -> isMap || !name.matches("[\\w-]+") ? JsonValues.quote(name) : name;
         int width = names.stream().map(spell).mapToInt(String::length).max().orElse(0);
-        names.removeIf(name -> part(before, name).equals(part(after, name)) && !(path.isEmpty() && IDENTIFYING.contains(name)));
+        names.removeIf(name ->
+                part(before, name).equals(part(after, name)) && !(path.isEmpty() && IDENTIFYING.contains(name)));
         for (String name : names) {
-            entry(indent, label(spell.apply(name), width), part(before, name), part(after, name), then(path, Value.of(name)));
+            entry(
+                    indent,
+                    label(spell.apply(name), width),
+                    part(before, name),
+                    part(after, name),
+                    then(path, Value.of(name)));
         }
         hidden(indent, all - names.size(), isMap ? "element" : "attribute");
     }
@@ -99,7 +116,8 @@ final class ValueDiff {
             return;
         }
         // An element may have moved to a place where it has no mark.
-        boolean hides = before.isPresent() && after.isPresent() && (before.containsSensitive() || after.containsSensitive());
+        boolean hides =
+                before.isPresent() && after.isPresent() && (before.containsSensitive() || after.containsSensitive());
         if (isSet) {
             removed.removeAll(new HashSet<>(after.parts()));
             added.removeAll(new HashSet<>(before.parts()));
@@ -120,7 +138,8 @@ final class ValueDiff {
 
     private void hidden(int indent, int count, String what) {
         if (count > 0) {
-            lines.add(" ".repeat(indent + 2) + "# (" + count + " unchanged " + what + (count == 1 ? "" : "s") + " hidden)");
+            lines.add(" ".repeat(indent + 2) + "# (" + count + " unchanged " + what + (count == 1 ? "" : "s")
+                    + " hidden)");
         }
     }
 
@@ -134,7 +153,8 @@ final class ValueDiff {
 
     private static String inline(Value value) {
         if (value.isPresent() && value.type().isMapping()) {
-            return value.entries().entrySet().stream().map(each -> JsonValues.quote(each.getKey()) + " = " + inline(each.getValue()))
+            return value.entries().entrySet().stream()
+                    .map(each -> JsonValues.quote(each.getKey()) + " = " + inline(each.getValue()))
                     .collect(Collectors.joining(", ", "{", "}"));
         }
         if (value.isPresent() && value.type().isSequence()) {

@@ -44,18 +44,22 @@ final class Proposals {
         List<Value> unused = new ArrayList<>(prior.parts());
         return switch (nested.nesting()) {
             case SINGLE, GROUP -> proposed(schema, prior, config);
-            case LIST -> config.mapParts(each -> unused.isEmpty() ? each : proposed(schema, unused.removeFirst(), each));
+            case LIST ->
+                config.mapParts(each -> unused.isEmpty() ? each : proposed(schema, unused.removeFirst(), each));
             case MAP -> {
                 Map<String, Value> entries = new HashMap<>(config.entries());
                 entries.replaceAll((key, each) -> proposed(schema, prior.get(key), each));
                 yield config.withEntries(entries);
             }
             // An element of a set is the same one if it differs only in computed attributes.
-            case SET -> config.mapParts(each -> {
-                Optional<Value> same = unused.stream().filter(old -> proposed(schema, old, each).equals(old)).findFirst();
-                same.ifPresent(unused::remove);
-                return same.orElse(each);
-            });
+            case SET ->
+                config.mapParts(each -> {
+                    Optional<Value> same = unused.stream()
+                            .filter(old -> proposed(schema, old, each).equals(old))
+                            .findFirst();
+                    same.ifPresent(unused::remove);
+                    return same.orElse(each);
+                });
         };
     }
 
@@ -70,12 +74,17 @@ final class Proposals {
             if (field != null && !field.is(BlockSchema.Flag.OPTIONAL) && !field.is(BlockSchema.Flag.REQUIRED)) {
                 continue;
             }
-            List<Value> path = Stream.concat(Stream.of(Value.of(ignored.root())), ignored.steps().stream()).toList();
+            List<Value> path = Stream.concat(Stream.of(Value.of(ignored.root())), ignored.steps().stream())
+                    .toList();
             Value old = ValuePaths.get(prior, path);
             if (!old.isNull()) {
                 // A key is kept even if the configuration has no map at all.
-                result = ValuePaths.change(result, path.subList(0, path.size() - 1), around ->
-                        around.isNull() && around.type() instanceof Type.MapOf map ? Value.map(map.element(), Map.of()) : around);
+                result = ValuePaths.change(
+                        result,
+                        path.subList(0, path.size() - 1),
+                        around -> around.isNull() && around.type() instanceof Type.MapOf map
+                                ? Value.map(map.element(), Map.of())
+                                : around);
             }
             result = ValuePaths.change(result, path, _ -> old);
         }
@@ -90,11 +99,14 @@ final class Proposals {
         Map<String, Value> parts = new HashMap<>(object.entries());
         schema.attributes().forEach((name, field) -> {
             BlockSchema.Nested nested = field.nested();
-            Value part = nested == null ? object.get(name) : eachObject(object.get(name), nested, each -> computed(nested.block(), each, change));
+            Value part = nested == null
+                    ? object.get(name)
+                    : eachObject(object.get(name), nested, each -> computed(nested.block(), each, change));
             parts.put(name, field.is(BlockSchema.Flag.COMPUTED) ? change.apply(part) : part);
         });
-        schema.blocks().forEach((name, nested) ->
-                parts.put(name, eachObject(object.get(name), nested, each -> computed(nested.block(), each, change))));
+        schema.blocks()
+                .forEach((name, nested) -> parts.put(
+                        name, eachObject(object.get(name), nested, each -> computed(nested.block(), each, change))));
         return Value.object(parts);
     }
 

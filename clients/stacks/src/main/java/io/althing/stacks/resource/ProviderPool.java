@@ -47,7 +47,9 @@ public final class ProviderPool implements AutoCloseable {
     }
 
     private Provider start(ProviderAddress address) {
-        Provider provider = address.source().equals(ProviderAddress.BUILT_IN) ? new TerraformData() : starter.apply(address.source());
+        Provider provider = address.source().equals(ProviderAddress.BUILT_IN)
+                ? new TerraformData()
+                : starter.apply(address.source());
         started.add(provider);
         return provider;
     }
@@ -69,14 +71,17 @@ public final class ProviderPool implements AutoCloseable {
         Validated key = new Validated(resource.provider().source(), resource.isData(), resource.type(), config);
         if (!validated.contains(key)) {
             Provider provider = any(resource.provider());
-            new ResourceDriver(provider, Value.NULL, resource.type(), schema(resource)).call(() -> {
-                if (resource.isData()) {
-                    provider.validateDataSource(resource.type(), config);
-                } else {
-                    provider.validateResource(resource.type(), config);
-                }
-                return validated.add(key);
-            }, config);
+            new ResourceDriver(provider, Value.NULL, resource.type(), schema(resource))
+                    .call(
+                            () -> {
+                                if (resource.isData()) {
+                                    provider.validateDataSource(resource.type(), config);
+                                } else {
+                                    provider.validateResource(resource.type(), config);
+                                }
+                                return validated.add(key);
+                            },
+                            config);
         }
     }
 
@@ -84,7 +89,10 @@ public final class ProviderPool implements AutoCloseable {
     public ResourceDriver driver(ProviderAddress address, ResourceAddress resource, Evaluation evaluation) {
         BlockSchema own = schema(address).provider();
         Value config = SensitiveMarks.mark(evaluation.provider(address, own), new JsonArray(), own);
-        return new ResourceDriver(configure(new Configured(address.normalized(), config), address), config, resource.type(),
+        return new ResourceDriver(
+                configure(new Configured(address.normalized(), config), address),
+                config,
+                resource.type(),
                 schema(address, resource.isData(), resource.type()));
     }
 

@@ -52,7 +52,8 @@ public final class ResourceDriver {
     public static Value peek(@Nullable StoredObject object, BlockSchema schema) {
         return object == null || object.schemaVersion() != schema.version()
                 ? Value.unknown(schema.type())
-                : SensitiveMarks.mark(JsonValues.decode(object.attributes(), schema.type()), object.sensitivePaths(), schema);
+                : SensitiveMarks.mark(
+                        JsonValues.decode(object.attributes(), schema.type()), object.sensitivePaths(), schema);
     }
 
     /// Returns a stored object in the provider's current schema.
@@ -60,20 +61,28 @@ public final class ResourceDriver {
         if (object.schemaVersion() > schema.version()) {
             throw new ProviderException("a newer version of the provider has written this object; use that version");
         }
-        Value value = call(() -> provider.upgradeState(type, object.schemaVersion(), object.attributes().toString()));
-        return new Stored(SensitiveMarks.mark(value, object.sensitivePaths(), schema), ByteString.copyFrom(object.privateData()));
+        Value value = call(() -> provider.upgradeState(
+                type, object.schemaVersion(), object.attributes().toString()));
+        return new Stored(
+                SensitiveMarks.mark(value, object.sensitivePaths(), schema), ByteString.copyFrom(object.privateData()));
     }
 
     /// Returns `base` with another value. Unknown parts, which a failed apply leaves, become null.
     public StoredObject store(StoredObject base, Stored object) {
         Value value = known(object.value());
-        return base.withValue(schema.version(), JsonValues.encode(value, schema.type()), SensitiveMarks.of(value),
+        return base.withValue(
+                schema.version(),
+                JsonValues.encode(value, schema.type()),
+                SensitiveMarks.of(value),
                 object.privateData().toByteArray());
     }
 
     private static Value known(Value value) {
-        return value.isWhollyKnown() ? value
-                : value.isKnown() ? value.mapParts(ResourceDriver::known) : Value.nullOf(value.type()).sensitiveIf(value.isSensitive());
+        return value.isWhollyKnown()
+                ? value
+                : value.isKnown()
+                        ? value.mapParts(ResourceDriver::known)
+                        : Value.nullOf(value.type()).sensitiveIf(value.isSensitive());
     }
 
     public Stored read(Stored current) {
@@ -85,21 +94,26 @@ public final class ResourceDriver {
     }
 
     public Value readData(Value config) {
-        return marked(new Stored(call(() -> provider.readDataSource(type, config), config)), config).value();
+        return marked(new Stored(call(() -> provider.readDataSource(type, config), config)), config)
+                .value();
     }
 
     /// Returns what is known of a data source that cannot be read yet.
     public Value unreadData(Value config) {
-        Value value = Proposals.computed(schema, config.unmarked(), part -> part.isNull() ? Value.unknown(part.type()) : part);
+        Value value = Proposals.computed(
+                schema, config.unmarked(), part -> part.isNull() ? Value.unknown(part.type()) : part);
         return marked(new Stored(value), config).value();
     }
 
     /// Plans a creation if `prior` is [#absent], and else an update.
     public Proposal propose(Stored prior, Value config, ResourceConfig.Lifecycle lifecycle) {
         Value before = prior.value().unmarked();
-        Value given = before.isNull() ? config.unmarked() : Proposals.ignoring(lifecycle, schema, before, config.unmarked());
-        Provider.Planned answer =
-                call(() -> provider.plan(type, prior, Proposals.proposed(schema, before, given), given), prior.value(), config);
+        Value given =
+                before.isNull() ? config.unmarked() : Proposals.ignoring(lifecycle, schema, before, config.unmarked());
+        Provider.Planned answer = call(
+                () -> provider.plan(type, prior, Proposals.proposed(schema, before, given), given),
+                prior.value(),
+                config);
         Value after = answer.state().value();
         if (!after.isPresent()) {
             throw new ProviderException("the provider has planned no object; this is a fault of the provider");
@@ -124,13 +138,17 @@ public final class ResourceDriver {
     /// Creates or updates. After an exception the outcome is unknown.
     public Provider.Applied apply(Stored prior, Proposal proposal) {
         Value planned = proposal.planned().value();
-        Provider.Applied applied =
-                call(() -> provider.apply(type, prior.value(), proposal.planned(), proposal.config()), prior.value(), planned);
+        Provider.Applied applied = call(
+                () -> provider.apply(type, prior.value(), proposal.planned(), proposal.config()),
+                prior.value(),
+                planned);
         Stored result = marked(applied.state(), planned);
         List<String> errors = new ArrayList<>();
         applied.errors().forEach(error -> errors.add(scrub(error, prior.value(), planned, result.value())));
-        if (errors.isEmpty() && (result.value().isNull() != planned.isNull() || !result.value().isWhollyKnown()
-                || (!applied.legacyTypeSystem() && !ValuePaths.fits(planned, result.value(), false)))) {
+        if (errors.isEmpty()
+                && (result.value().isNull() != planned.isNull()
+                        || !result.value().isWhollyKnown()
+                        || (!applied.legacyTypeSystem() && !ValuePaths.fits(planned, result.value(), false)))) {
             errors.add("the result differs from what the provider had planned; this is a fault of the provider");
         }
         return new Provider.Applied(result, errors, applied.legacyTypeSystem());
@@ -155,6 +173,7 @@ public final class ResourceDriver {
 
     private String scrub(String message, Value... values) {
         Stream<Value> marked = Stream.of(values).map(value -> SensitiveMarks.mark(value, new JsonArray(), schema));
-        return SensitiveMarks.scrub(message, Stream.concat(marked, Stream.of(providerConfig)).toList());
+        return SensitiveMarks.scrub(
+                message, Stream.concat(marked, Stream.of(providerConfig)).toList());
     }
 }

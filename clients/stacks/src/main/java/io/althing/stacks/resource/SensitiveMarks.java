@@ -78,13 +78,18 @@ final class SensitiveMarks {
             return object;
         }
         Map<String, Value> parts = new HashMap<>(object.entries());
-        schema.attributes().forEach((name, field) -> parts.computeIfPresent(name, (_, part) -> {
-            BlockSchema.Nested nested = field.nested();
-            return field.is(BlockSchema.Flag.SENSITIVE) ? part.asSensitive()
-                    : nested == null ? part : Proposals.eachObject(part, nested, each -> bySchema(each, nested.block()));
-        }));
-        schema.blocks().forEach((name, nested) -> parts.computeIfPresent(name,
-                (_, part) -> Proposals.eachObject(part, nested, each -> bySchema(each, nested.block()))));
+        schema.attributes()
+                .forEach((name, field) -> parts.computeIfPresent(name, (_, part) -> {
+                    BlockSchema.Nested nested = field.nested();
+                    return field.is(BlockSchema.Flag.SENSITIVE)
+                            ? part.asSensitive()
+                            : nested == null
+                                    ? part
+                                    : Proposals.eachObject(part, nested, each -> bySchema(each, nested.block()));
+                }));
+        schema.blocks()
+                .forEach((name, nested) -> parts.computeIfPresent(
+                        name, (_, part) -> Proposals.eachObject(part, nested, each -> bySchema(each, nested.block()))));
         return object.withEntries(parts);
     }
 

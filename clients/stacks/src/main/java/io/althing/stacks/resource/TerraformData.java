@@ -15,11 +15,18 @@ import java.util.UUID;
 /// The built-in provider, with its resource `terraform_data`.
 final class TerraformData implements Provider {
     private static final String TRIGGERS = "triggers_replace";
-    private static final BlockSchema RESOURCE = new BlockSchema(0, Map.of(
-            "id", BlockSchema.Field.of(Type.STRING, "", BlockSchema.Flag.COMPUTED),
-            "input", BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.OPTIONAL),
-            "output", BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.COMPUTED),
-            TRIGGERS, BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.OPTIONAL)), Map.of());
+    private static final BlockSchema RESOURCE = new BlockSchema(
+            0,
+            Map.of(
+                    "id",
+                    BlockSchema.Field.of(Type.STRING, "", BlockSchema.Flag.COMPUTED),
+                    "input",
+                    BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.OPTIONAL),
+                    "output",
+                    BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.COMPUTED),
+                    TRIGGERS,
+                    BlockSchema.Field.of(Type.DYNAMIC, "", BlockSchema.Flag.OPTIONAL)),
+            Map.of());
     private static final ProviderSchema SCHEMA =
             new ProviderSchema(new BlockSchema(0, Map.of(), Map.of()), Map.of("terraform_data", RESOURCE), Map.of());
 
@@ -56,7 +63,8 @@ final class TerraformData implements Provider {
         Value after = proposed.unmarked();
         Value input = after.get("input");
         if (before.isNull()) {
-            after = after.with("id", Value.unknown(Type.STRING)).with("output", input.isNull() ? Value.NULL : Value.unknown(input.type()));
+            after = after.with("id", Value.unknown(Type.STRING))
+                    .with("output", input.isNull() ? Value.NULL : Value.unknown(input.type()));
         } else if (!before.get("input").equals(input)) {
             after = after.with("output", Value.unknown(input.type()));
         }
@@ -68,14 +76,17 @@ final class TerraformData implements Provider {
         Value value = planned.value().unmarked();
         if (!value.isNull()) {
             value = value.get("output").isKnown() ? value : value.with("output", value.get("input"));
-            value = value.get("id").isKnown() ? value : value.with("id", Value.of(UUID.randomUUID().toString()));
+            value = value.get("id").isKnown()
+                    ? value
+                    : value.with("id", Value.of(UUID.randomUUID().toString()));
         }
         return new Applied(new Stored(value), List.of(), false);
     }
 
     @Override
     public Stored importResource(String type, String id) {
-        return new Stored(Value.object(Map.of("id", Value.of(id), "input", Value.NULL, "output", Value.NULL, TRIGGERS, Value.NULL)));
+        return new Stored(Value.object(
+                Map.of("id", Value.of(id), "input", Value.NULL, "output", Value.NULL, TRIGGERS, Value.NULL)));
     }
 
     @Override

@@ -45,10 +45,16 @@ public final class ValuePaths {
             Map<String, Value> entries = new HashMap<>(whole.entries());
             Value old = entries.getOrDefault(step.asString(), Value.NULL);
             Value next = change(old, rest, change);
-            if (whole.type() instanceof Type.MapOf && next.isNull() && next.type().isDynamic()) {
+            if (whole.type() instanceof Type.MapOf
+                    && next.isNull()
+                    && next.type().isDynamic()) {
                 entries.remove(step.asString());
             } else if (entries.containsKey(step.asString()) || !next.isNull()) {
-                entries.put(step.asString(), next.equals(Value.NULL) && whole.type() instanceof Type.ObjectOf ? Value.nullOf(old.type()) : next);
+                entries.put(
+                        step.asString(),
+                        next.equals(Value.NULL) && whole.type() instanceof Type.ObjectOf
+                                ? Value.nullOf(old.type())
+                                : next);
             }
             return whole.withEntries(entries);
         }
@@ -65,8 +71,12 @@ public final class ValuePaths {
     }
 
     private static boolean isIndex(Value value, Value step) {
-        return value.isPresent() && value.type().isSequence() && !(value.type() instanceof Type.SetOf)
-                && step.type().equals(Type.NUMBER) && step.asLong() >= 0 && step.asLong() < value.elements().size();
+        return value.isPresent()
+                && value.type().isSequence()
+                && !(value.type() instanceof Type.SetOf)
+                && step.type().equals(Type.NUMBER)
+                && step.asLong() >= 0
+                && step.asLong() < value.elements().size();
     }
 
     /// Whether two values are known to be equal, apart from marks and the types of null values.
@@ -82,17 +92,22 @@ public final class ValuePaths {
             return !expected.isKnown();
         }
         if (expected.isNull() || actual.isNull()) {
-            return Stream.of(expected, actual).allMatch(each -> each.isNull()
-                    || (isLenient && each.type() instanceof Type.CollectionOf && each.parts().isEmpty()));
+            return Stream.of(expected, actual)
+                    .allMatch(each -> each.isNull()
+                            || (isLenient
+                                    && each.type() instanceof Type.CollectionOf
+                                    && each.parts().isEmpty()));
         }
         if (expected.type() instanceof Type.SetOf && !expected.isWhollyKnown()) {
             return true;
         }
-        if (expected.type() instanceof Type.Primitive || !expected.type().getClass().equals(actual.type().getClass())) {
+        if (expected.type() instanceof Type.Primitive
+                || !expected.type().getClass().equals(actual.type().getClass())) {
             return expected.unmarked().equals(actual.unmarked());
         }
         if (expected.parts().size() != actual.parts().size()
-                || (expected.type().isMapping() && !expected.entries().keySet().equals(actual.entries().keySet()))) {
+                || (expected.type().isMapping()
+                        && !expected.entries().keySet().equals(actual.entries().keySet()))) {
             return false;
         }
         Iterator<Value> others = actual.parts().iterator();

@@ -46,11 +46,13 @@ final class BodyDecoder {
             } else if (!field.is(BlockSchema.Flag.REQUIRED) && !field.is(BlockSchema.Flag.OPTIONAL)) {
                 errors.error(attribute.at(), "the provider computes \"" + attribute.name() + "\"; it cannot be set");
             } else {
-                parts.put(attribute.name(), scope.evaluate(attribute.expression(), field.constraint(), symbols, errors));
+                parts.put(
+                        attribute.name(), scope.evaluate(attribute.expression(), field.constraint(), symbols, errors));
             }
         }
         schema.attributes().forEach((name, field) -> {
-            if (parts.computeIfAbsent(name, _ -> Value.nullOf(field.type())).isNull() && field.is(BlockSchema.Flag.REQUIRED)) {
+            if (parts.computeIfAbsent(name, _ -> Value.nullOf(field.type())).isNull()
+                    && field.is(BlockSchema.Flag.REQUIRED)) {
                 errors.error(body.at(), "the argument \"" + name + "\" is required");
                 parts.put(name, Value.unknown(field.type()));
             }
@@ -69,9 +71,11 @@ final class BodyDecoder {
         String name = isDynamic ? block.labels().getFirst() : block.type();
         BlockSchema.Nested nested = schema.blocks().get(name);
         if (nested == null) {
-            errors.error(block.at(), schema.attributes().containsKey(name)
-                    ? "\"" + name + "\" is an argument, not a block; write " + name + " = ..."
-                    : "there is no block \"" + name + "\" here");
+            errors.error(
+                    block.at(),
+                    schema.attributes().containsKey(name)
+                            ? "\"" + name + "\" is an argument, not a block; write " + name + " = ..."
+                            : "there is no block \"" + name + "\" here");
             return;
         }
         Found found = all.computeIfAbsent(name, _ -> new Found());
@@ -82,10 +86,12 @@ final class BodyDecoder {
         }
     }
 
-    private void add(Body body, List<String> labels, BlockSchema.Nested nested, Map<String, Value> symbols, Found found) {
+    private void add(
+            Body body, List<String> labels, BlockSchema.Nested nested, Map<String, Value> symbols, Found found) {
         int wanted = nested.nesting() == BlockSchema.Nesting.MAP ? 1 : 0;
         if (labels.size() != wanted || labels.stream().anyMatch(found.labels::contains)) {
-            errors.error(body.at(), wanted == 0 ? "this block has no labels" : "this block needs one label that is unique");
+            errors.error(
+                    body.at(), wanted == 0 ? "this block has no labels" : "this block needs one label that is unique");
             return;
         }
         found.labels.addAll(labels);
@@ -95,16 +101,21 @@ final class BodyDecoder {
     private void dynamic(Block block, BlockSchema.Nested nested, Map<String, Value> symbols, Found found) {
         Body body = block.body();
         Optional<Attribute> forEach = body.attribute("for_each");
-        if (forEach.isEmpty() || body.blocks().size() != 1 || body.blocks("content").isEmpty()
+        if (forEach.isEmpty()
+                || body.blocks().size() != 1
+                || body.blocks("content").isEmpty()
                 || !body.attributes().stream().allMatch(each -> each.name().matches("for_each|iterator|labels"))) {
-            errors.error(block.at(), "a dynamic block has for_each, one content block, and optionally iterator and labels");
+            errors.error(
+                    block.at(), "a dynamic block has for_each, one content block, and optionally iterator and labels");
             return;
         }
         Body content = body.blocks().getFirst().body();
         Value source = scope.evaluate(forEach.get().expression(), Type.DYNAMIC, symbols, errors);
         BiFunction<Value, Value, Map<String, Value>> inner = (key, value) -> {
             Map<String, Value> more = new HashMap<>(symbols);
-            more.put(ConfigGraph.iteratorOf(block), Value.object(Map.of("key", key, "value", value)).sensitiveIf(source.isSensitive()));
+            more.put(
+                    ConfigGraph.iteratorOf(block),
+                    Value.object(Map.of("key", key, "value", value)).sensitiveIf(source.isSensitive()));
             return more;
         };
         found.isSensitive |= source.isSensitive();
@@ -118,8 +129,9 @@ final class BodyDecoder {
             if (source.type().isMapping()) {
                 source.entries().forEach((key, value) -> rounds.add(inner.apply(Value.of(key), value)));
             } else {
-                source.elements().forEach(value ->
-                        rounds.add(inner.apply(source.type() instanceof Type.SetOf ? value : Value.of(rounds.size()), value)));
+                source.elements()
+                        .forEach(value -> rounds.add(inner.apply(
+                                source.type() instanceof Type.SetOf ? value : Value.of(rounds.size()), value)));
             }
             for (Map<String, Value> round : rounds) {
                 Value labels = body.attribute("labels")
@@ -139,22 +151,31 @@ final class BodyDecoder {
         if (found.isUnknown) {
             return Value.unknown(nested.type());
         }
-        boolean isSingle = nested.nesting() == BlockSchema.Nesting.SINGLE || nested.nesting() == BlockSchema.Nesting.GROUP;
+        boolean isSingle =
+                nested.nesting() == BlockSchema.Nesting.SINGLE || nested.nesting() == BlockSchema.Nesting.GROUP;
         long most = isSingle ? 1 : nested.maxItems();
         List<Value> objects = found.objects;
         if (objects.size() < nested.minItems() || (most > 0 && objects.size() > most)) {
-            errors.error(at, "the number of \"" + name + "\" blocks must be "
-                    + (objects.size() < nested.minItems() ? "at least " + nested.minItems() : "at most " + most));
+            errors.error(
+                    at,
+                    "the number of \"" + name + "\" blocks must be "
+                            + (objects.size() < nested.minItems()
+                                    ? "at least " + nested.minItems()
+                                    : "at most " + most));
             return Value.unknown(nested.type());
         }
         Type element = nested.block().type();
         return switch (nested.nesting()) {
             case SINGLE -> objects.isEmpty() ? Value.nullOf(element) : objects.getFirst();
-            case GROUP -> objects.isEmpty() ? decode(new Body(List.of(), List.of(), at), nested.block(), Map.of()) : objects.getFirst();
+            case GROUP ->
+                objects.isEmpty()
+                        ? decode(new Body(List.of(), List.of(), at), nested.block(), Map.of())
+                        : objects.getFirst();
             case LIST -> element.containsDynamic() ? Value.tuple(objects) : Value.list(element, objects);
             case SET -> Value.set(element, objects);
             case MAP -> {
-                Map<String, Value> entries = IntStream.range(0, objects.size()).boxed()
+                Map<String, Value> entries = IntStream.range(0, objects.size())
+                        .boxed()
                         .collect(Collectors.toMap(found.labels::get, objects::get));
                 yield element.containsDynamic() ? Value.object(entries) : Value.map(element, entries);
             }

@@ -46,7 +46,11 @@ public final class Evaluation {
 
     /// @param inputs the variables of the root module that were given
     /// @param objects gives the value of a resource instance
-    public Evaluation(Configuration configuration, ConfigGraph graph, Stage stage, Map<String, Value> inputs,
+    public Evaluation(
+            Configuration configuration,
+            ConfigGraph graph,
+            Stage stage,
+            Map<String, Value> inputs,
             BiFunction<ResourceConfig, ResourceAddress, Value> objects) {
         this.configuration = configuration;
         this.graph = graph;
@@ -55,7 +59,9 @@ public final class Evaluation {
         this.objects = objects;
         this.root = new ModuleScope(this, configuration.root(), ModulePath.ROOT, null);
         for (ModuleConfig module : configuration.root().withDescendants()) {
-            module.variables().values().forEach(each -> node(module, "var." + each.name(), scope -> scope.validate(each)));
+            module.variables()
+                    .values()
+                    .forEach(each -> node(module, "var." + each.name(), scope -> scope.validate(each)));
             module.locals().keySet().forEach(name -> node(module, "local." + name, scope -> scope.local(name)));
             module.outputs().keySet().forEach(name -> node(module, "output." + name, scope -> scope.output(name)));
         }
@@ -75,7 +81,9 @@ public final class Evaluation {
         String[] parts = prefix.split("\\.", -1);
         for (int i = 1; i < parts.length; i += 2) {
             String name = parts[i];
-            scopes = scopes.stream().flatMap(scope -> scope.children(name).values().stream()).toList();
+            scopes = scopes.stream()
+                    .flatMap(scope -> scope.children(name).values().stream())
+                    .toList();
         }
         return scopes;
     }

@@ -21,8 +21,8 @@ final class Instances {
     private Instances() {}
 
     /// Returns the symbols of each instance, in the order of the keys.
-    static Map<InstanceKey, Map<String, Value>> of(Repetition repetition, boolean isChecking, Diagnostics errors,
-            BiFunction<Expr, Type, Value> evaluate) {
+    static Map<InstanceKey, Map<String, Value>> of(
+            Repetition repetition, boolean isChecking, Diagnostics errors, BiFunction<Expr, Type, Value> evaluate) {
         for (Expr expression : repetition.expressions()) {
             boolean isCount = repetition instanceof Repetition.ByCount;
             Value given = evaluate.apply(expression, isCount ? Type.NUMBER : Type.DYNAMIC);
@@ -45,11 +45,13 @@ final class Instances {
 
     /// Returns one instance that stands for any.
     static Map<InstanceKey, Map<String, Value>> unknown(Repetition repetition) {
-        return Map.of(InstanceKey.NONE, switch (repetition) {
-            case Repetition.Once _ -> Map.of();
-            case Repetition.ByCount _ -> count(Value.unknown(Type.NUMBER));
-            case Repetition.ForEach _ -> each(Value.unknown(Type.STRING), Value.UNKNOWN);
-        });
+        return Map.of(
+                InstanceKey.NONE,
+                switch (repetition) {
+                    case Repetition.Once _ -> Map.of();
+                    case Repetition.ByCount _ -> count(Value.unknown(Type.NUMBER));
+                    case Repetition.ForEach _ -> each(Value.unknown(Type.STRING), Value.UNKNOWN);
+                });
     }
 
     /// Returns what a reference to the whole block gives.

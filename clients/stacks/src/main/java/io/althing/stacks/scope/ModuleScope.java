@@ -71,16 +71,19 @@ public final class ModuleScope {
             ModuleConfig.Call call = requireNonNull(module.calls().get(name));
             Map<InstanceKey, ModuleScope> scopes = new LinkedHashMap<>();
             var all = evaluation.graph.isCyclic(ConfigGraph.expansionOf(call.module()))
-                    ? Instances.unknown(call.repetition()) : expand(call.repetition());
-            all.forEach((key, symbols) -> scopes.put(key,
-                    new ModuleScope(evaluation, call.module(), path.child(name, key), new Caller(this, call, symbols))));
+                    ? Instances.unknown(call.repetition())
+                    : expand(call.repetition());
+            all.forEach((key, symbols) -> scopes.put(
+                    key,
+                    new ModuleScope(
+                            evaluation, call.module(), path.child(name, key), new Caller(this, call, symbols))));
             return scopes;
         });
     }
 
     private Map<InstanceKey, Map<String, Value>> expand(Repetition repetition) {
-        return evaluation.checked(errors -> Instances.of(repetition, isChecking(), errors,
-                (expression, type) -> evaluate(expression, type, Map.of(), errors)));
+        return evaluation.checked(errors -> Instances.of(
+                repetition, isChecking(), errors, (expression, type) -> evaluate(expression, type, Map.of(), errors)));
     }
 
     /// Returns the object that a body describes, with the marks of its expressions.
@@ -101,9 +104,12 @@ public final class ModuleScope {
                     errors.error(each.condition().at(), "a condition must be true or false, not null");
                 } else if (holds.isKnown() && !holds.asBool() && !isChecking()) {
                     Value message = evaluate(each.message(), Type.STRING, symbols, errors);
-                    errors.error(each.condition().at(), subject + ": " + (message.isPresent() && !message.isSensitive()
-                            ? message.asString().strip().replace('\n', ' ')
-                            : "a condition is false; its message is sensitive or not known yet"));
+                    errors.error(
+                            each.condition().at(),
+                            subject + ": "
+                                    + (message.isPresent() && !message.isSensitive()
+                                            ? message.asString().strip().replace('\n', ' ')
+                                            : "a condition is false; its message is sensitive or not known yet"));
                 }
             }
             return errors;
@@ -118,13 +124,19 @@ public final class ModuleScope {
     private Value variable(String name) {
         ModuleConfig.InputVariable variable = requireNonNull(module.variables().get(name));
         return value("var." + name, errors -> {
-            Attribute argument = caller == null ? null : caller.call().arguments().get(name);
-            Value given = caller == null ? evaluation.inputs.get(name)
-                    : argument == null ? null : caller.scope().evaluate(argument.expression(), Type.DYNAMIC, caller.symbols(), errors);
+            Attribute argument =
+                    caller == null ? null : caller.call().arguments().get(name);
+            Value given = caller == null
+                    ? evaluation.inputs.get(name)
+                    : argument == null
+                            ? null
+                            : caller.scope().evaluate(argument.expression(), Type.DYNAMIC, caller.symbols(), errors);
             Location at = argument == null ? variable.at() : argument.at();
             if (given == null || (given.isNull() && !variable.isNullable())) {
                 Value absent = given == null ? Value.UNKNOWN : given;
-                given = variable.fallback().map(each -> Evaluator.constant(each, errors)).orElse(absent);
+                given = variable.fallback()
+                        .map(each -> Evaluator.constant(each, errors))
+                        .orElse(absent);
             }
             Value unknown = Value.unknown(variable.type().withoutOptional());
             try {
@@ -134,8 +146,10 @@ public final class ModuleScope {
                 Value value = Coercion.convert(given, variable.type());
                 return (isChecking() ? unknown : value).sensitiveIf(variable.isSensitive());
             } catch (ValueException e) {
-                errors.error(at, "the value of var." + name + " does not fit"
-                        + (variable.isSensitive() ? " its type" : ": " + e.getMessage()));
+                errors.error(
+                        at,
+                        "the value of var." + name + " does not fit"
+                                + (variable.isSensitive() ? " its type" : ": " + e.getMessage()));
                 return unknown;
             }
         });
@@ -168,7 +182,9 @@ public final class ModuleScope {
                     case Repetition.ForEach _ -> Value.unknown(new Type.MapOf(one.type()));
                 };
             }
-            return Instances.gather(resource.repetition(), instances(resource).keySet(),
+            return Instances.gather(
+                    resource.repetition(),
+                    instances(resource).keySet(),
                     key -> evaluation.objects.apply(resource, resource.address(path, key)));
         });
     }
@@ -180,14 +196,22 @@ public final class ModuleScope {
         }
         Set<String> used = new TreeSet<>();
         for (Reference reference : Reference.in(user)) {
-            if (Referent.of(reference, module) instanceof Referent.OfModule other && other.call().name().equals(call.name())) {
-                used.addAll(other.output().map(Set::of).orElse(call.module().outputs().keySet()));
+            if (Referent.of(reference, module) instanceof Referent.OfModule other
+                    && other.call().name().equals(call.name())) {
+                used.addAll(other.output()
+                        .map(Set::of)
+                        .orElse(call.module().outputs().keySet()));
             }
         }
         return Evaluation.once(values, "module." + call.name() + used, () -> {
             Map<InstanceKey, ModuleScope> scopes = children(call.name());
-            return used.isEmpty() && isChecking() ? Value.UNKNOWN : Instances.gather(call.repetition(), scopes.keySet(),
-                    key -> Value.object(used.stream().collect(Collectors.toMap(name -> name, requireNonNull(scopes.get(key))::output))));
+            return used.isEmpty() && isChecking()
+                    ? Value.UNKNOWN
+                    : Instances.gather(
+                            call.repetition(),
+                            scopes.keySet(),
+                            key -> Value.object(used.stream()
+                                    .collect(Collectors.toMap(name -> name, requireNonNull(scopes.get(key))::output))));
         });
     }
 
@@ -215,8 +239,18 @@ public final class ModuleScope {
             return Value.object(Map.of("workspace", Value.of("default")));
         }
         String folder = module.folder().toString().replace('\\', '/');
-        return Value.object(Map.of("module", Value.of(folder.isEmpty() ? "." : folder), "root", Value.of("."),
-                "cwd", Value.of(evaluation.configuration.folder().toAbsolutePath().normalize().toString())));
+        return Value.object(Map.of(
+                "module",
+                Value.of(folder.isEmpty() ? "." : folder),
+                "root",
+                Value.of("."),
+                "cwd",
+                Value.of(evaluation
+                        .configuration
+                        .folder()
+                        .toAbsolutePath()
+                        .normalize()
+                        .toString())));
     }
 
     private final class Names implements Bindings {

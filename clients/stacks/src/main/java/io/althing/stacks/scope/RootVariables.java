@@ -26,14 +26,19 @@ public final class RootVariables {
     private RootVariables() {}
 
     /// Later sources win: `TF_VAR_` variables, `terraform.tfvars`, `*.auto.tfvars`, `files`, `given`.
-    public static Map<String, Value> read(Configuration configuration, Map<String, String> environment, List<Path> files,
-            Map<String, String> given, Diagnostics errors) {
+    public static Map<String, Value> read(
+            Configuration configuration,
+            Map<String, String> environment,
+            List<Path> files,
+            Map<String, String> given,
+            Diagnostics errors) {
         Map<String, ModuleConfig.InputVariable> declared = configuration.root().variables();
         Map<String, Value> values = new HashMap<>();
         declared.forEach((name, variable) -> Optional.ofNullable(environment.get("TF_VAR_" + name))
                 .ifPresent(text -> values.put(name, parse(variable, text, errors))));
         try {
-            for (Path file : Stream.concat(automatic(configuration.folder()).stream(), files.stream()).toList()) {
+            for (Path file : Stream.concat(automatic(configuration.folder()).stream(), files.stream())
+                    .toList()) {
                 values.putAll(read(file, errors));
             }
         } catch (IOException e) {
@@ -49,7 +54,9 @@ public final class RootVariables {
         });
         declared.forEach((name, variable) -> {
             if (!values.containsKey(name) && variable.fallback().isEmpty()) {
-                errors.error(variable.at(), "var." + name + " has no value; give one with --var, a .tfvars file or TF_VAR_" + name);
+                errors.error(
+                        variable.at(),
+                        "var." + name + " has no value; give one with --var, a .tfvars file or TF_VAR_" + name);
             }
         });
         return values;
@@ -58,7 +65,9 @@ public final class RootVariables {
     private static List<Path> automatic(Path folder) throws IOException {
         try (Stream<Path> all = Files.list(folder)) {
             return all.filter(file -> name(file).matches("(terraform|.+\\.auto)\\.tfvars(\\.json)?"))
-                    .sorted(Comparator.<Path, Boolean>comparing(file -> name(file).contains(".auto.")).thenComparing(RootVariables::name))
+                    .sorted(Comparator.<Path, Boolean>comparing(
+                                    file -> name(file).contains(".auto."))
+                            .thenComparing(RootVariables::name))
                     .toList();
         }
     }
@@ -79,7 +88,8 @@ public final class RootVariables {
         } else {
             Body body = HclParser.parse(name(file), text, errors);
             body.attributes().forEach(each -> values.put(each.name(), Evaluator.constant(each.expression(), errors)));
-            body.blocks().forEach(each -> errors.error(each.at(), "a file of variables has only lines like name = value"));
+            body.blocks()
+                    .forEach(each -> errors.error(each.at(), "a file of variables has only lines like name = value"));
         }
         return values;
     }
@@ -92,7 +102,8 @@ public final class RootVariables {
         Diagnostics hidden = new Diagnostics();
         Value value = Evaluator.constant(HclParser.parseExpression(variable.name(), text, hidden), hidden);
         if (hidden.hasErrors()) {
-            errors.error(variable.at(), "the text for var." + variable.name() + " is no constant like [\"a\"] or { a = 1 }");
+            errors.error(
+                    variable.at(), "the text for var." + variable.name() + " is no constant like [\"a\"] or { a = 1 }");
         }
         return value;
     }

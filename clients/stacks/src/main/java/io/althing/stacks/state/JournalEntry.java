@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param serial of the state that the apply began with
 /// @param object for [Kind#CREATED], [Kind#STORED] and [Kind#REPLACED]
-public record JournalEntry(long serial, Kind kind, ObjectAddress address, @Nullable StoredObject object) {
+public record JournalEntry(
+        long serial,
+        Kind kind,
+        ObjectAddress address,
+        @Nullable StoredObject object) {
     /// The names are stored.
     public enum Kind {
         CREATING,
@@ -43,14 +47,17 @@ public record JournalEntry(long serial, Kind kind, ObjectAddress address, @Nulla
     }
 
     public static JournalEntry parse(byte[] bytes) {
-        JsonObject json = JsonParser.parseString(new String(bytes, StandardCharsets.UTF_8)).getAsJsonObject();
+        JsonObject json = JsonParser.parseString(new String(bytes, StandardCharsets.UTF_8))
+                .getAsJsonObject();
         return new JournalEntry(
                 json.get("serial").getAsLong(),
                 Kind.valueOf(json.get("kind").getAsString()),
                 new ObjectAddress(
-                        ResourceAddress.parse(json.get("address").getAsString()), json.get("deposed").getAsString()),
+                        ResourceAddress.parse(json.get("address").getAsString()),
+                        json.get("deposed").getAsString()),
                 json.get("object") instanceof JsonObject object
-                        ? new StoredObject(ProviderAddress.parse(json.get("provider").getAsString()), object)
+                        ? new StoredObject(
+                                ProviderAddress.parse(json.get("provider").getAsString()), object)
                         : null);
     }
 

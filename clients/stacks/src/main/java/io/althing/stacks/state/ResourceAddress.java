@@ -37,7 +37,11 @@ public record ResourceAddress(ModulePath module, boolean isData, String type, St
             throw invalid(text);
         }
         return new ResourceAddress(
-                module, isData, parts.get(0).name(), parts.get(1).name(), parts.get(1).key());
+                module,
+                isData,
+                parts.get(0).name(),
+                parts.get(1).name(),
+                parts.get(1).key());
     }
 
     /// Splits an address of a resource or module at its dots.
@@ -61,7 +65,10 @@ public record ResourceAddress(ModulePath module, boolean isData, String type, St
 
     private static String unquote(String quoted, String text) {
         try {
-            return JsonParser.parseString(quoted).getAsString().replace("$${", "${").replace("%%{", "%{");
+            return JsonParser.parseString(quoted)
+                    .getAsString()
+                    .replace("$${", "${")
+                    .replace("%%{", "%{");
         } catch (JsonParseException e) {
             throw invalid(text);
         }
@@ -90,7 +97,8 @@ public record ResourceAddress(ModulePath module, boolean isData, String type, St
         List<ModulePath.Call> own = parts(toString());
         for (int i = 0; i < target.size(); i++) {
             ModulePath.Call part = target.get(i);
-            if (i >= own.size() || !(part.equals(own.get(i)) || isWord(part, own.get(i).name()))) {
+            if (i >= own.size()
+                    || !(part.equals(own.get(i)) || isWord(part, own.get(i).name()))) {
                 return false;
             }
         }

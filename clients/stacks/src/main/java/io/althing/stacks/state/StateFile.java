@@ -43,7 +43,8 @@ public record StateFile(
     /// @throws StackException if the bytes are no state that this engine can change without loss
     public static StateFile parse(byte[] bytes) {
         try {
-            JsonObject root = JsonParser.parseString(new String(bytes, StandardCharsets.UTF_8)).getAsJsonObject();
+            JsonObject root = JsonParser.parseString(new String(bytes, StandardCharsets.UTF_8))
+                    .getAsJsonObject();
             if (root.has("encrypted_data")) {
                 throw new StackException("OpenTofu has encrypted this state, so only OpenTofu can read it");
             }
@@ -59,7 +60,8 @@ public record StateFile(
             if (root.get("resources") instanceof JsonArray all) {
                 all.forEach(resource -> read(resource.getAsJsonObject(), objects));
             }
-            return new StateFile(field(root, "lineage").getAsString(), field(root, "serial").getAsLong(), outputs, objects);
+            return new StateFile(
+                    field(root, "lineage").getAsString(), field(root, "serial").getAsLong(), outputs, objects);
         } catch (JsonParseException | IllegalStateException | UnsupportedOperationException | NumberFormatException e) {
             // The parser's message can quote the state.
             throw new StackException("the state is damaged; restore an earlier version of it");
@@ -77,11 +79,13 @@ public record StateFile(
         ResourceAddress address = ResourceAddress.parse(
                 (resource.has("module") ? resource.get("module").getAsString() + "." : "")
                         + (field(resource, "mode").getAsString().equals("data") ? "data." : "")
-                        + field(resource, "type").getAsString() + "." + field(resource, "name").getAsString());
+                        + field(resource, "type").getAsString() + "."
+                        + field(resource, "name").getAsString());
         for (JsonElement each : field(resource, "instances").getAsJsonArray()) {
             JsonObject instance = each.getAsJsonObject();
             ProviderAddress provider =
-                    ProviderAddress.parse(field(instance.has("provider") ? instance : resource, "provider").getAsString());
+                    ProviderAddress.parse(field(instance.has("provider") ? instance : resource, "provider")
+                            .getAsString());
             field(instance, "attributes");
             InstanceKey key = InstanceKey.NONE;
             if (instance.remove("index_key") instanceof JsonPrimitive given) {
@@ -111,7 +115,12 @@ public record StateFile(
         JsonArray all = new JsonArray();
         List.copyOf(resources.values()).forEach(all::add);
         root.add("resources", all);
-        String text = new GsonBuilder().serializeNulls().disableHtmlEscaping().setPrettyPrinting().create().toJson(root);
+        String text = new GsonBuilder()
+                .serializeNulls()
+                .disableHtmlEscaping()
+                .setPrettyPrinting()
+                .create()
+                .toJson(root);
         return (text + "\n").getBytes(StandardCharsets.UTF_8);
     }
 

@@ -34,7 +34,9 @@ public record StoredObject(ProviderAddress provider, JsonObject json) {
 
     /// Returns what the provider keeps for itself.
     public byte[] privateData() {
-        return json.has("private") ? Base64.getDecoder().decode(json.get("private").getAsString()) : new byte[0];
+        return json.has("private")
+                ? Base64.getDecoder().decode(json.get("private").getAsString())
+                : new byte[0];
     }
 
     /// Whether the creation failed half way, so that the object must be replaced.

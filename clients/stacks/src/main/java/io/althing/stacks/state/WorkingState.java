@@ -69,7 +69,8 @@ public final class WorkingState {
         writer.append(entry.toBytes());
     }
 
-    private synchronized JournalEntry entry(JournalEntry.Kind kind, ObjectAddress address, @Nullable StoredObject object) {
+    private synchronized JournalEntry entry(
+            JournalEntry.Kind kind, ObjectAddress address, @Nullable StoredObject object) {
         hasJournal = true;
         return new JournalEntry(written.serial(), kind, address, object);
     }

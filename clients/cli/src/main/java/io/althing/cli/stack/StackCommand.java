@@ -1,0 +1,87 @@
+package io.althing.cli.stack;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import io.althing.cli.command.ClusterCommand;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.terminal.Terminal;
+import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.StackException;
+import io.althing.stacks.engine.StoredOutputs;
+import io.althing.stacks.plan.OutputChange;
+import io.althing.stacks.plan.Plan;
+import io.althing.stacks.plan.ResourceChange;
+import java.util.Collection;
+import java.util.Map;
+
+/// A command for the state of a stack. It prints all problems, one per line.
+abstract class StackCommand extends ClusterCommand {
+    protected final StackArguments stack = new StackArguments();
+    protected int exitCode;
+
+    StackCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        try {
+            super.call();
+            return exitCode;
+        } catch (StackException e) {
+            e.problems().forEach(commonOptions::printNote);
+            return CommandFailure.FAILED;
+        }
+    }
+
+    /// Prints a plan, for programs with the actions as `tofu show -json` names them.
+    protected void print(Plan plan) {
+        if (!commonOptions.isStructured()) {
+            commonOptions.print(plan.text());
+            return;
+        }
+        JsonArray changes = new JsonArray();
+        for (ResourceChange change : plan.pending()) {
+            JsonObject json = new JsonObject();
+            json.addProperty("address", change.address().resource().toString());
+            if (change.address().isDeposed()) {
+                json.addProperty("deposed", change.address().deposed());
+            }
+            json.add("actions", array(change.action().words()));
+            changes.add(json);
+        }
+        JsonObject json = new JsonObject();
+        json.add("changes", changes);
+        json.add(
+                "outputs", array(plan.outputs().stream().map(OutputChange::name).toList()));
+        json.add("drifted", array(plan.drifted()));
+        json.add("unknown_creations", array(plan.basis().unknownCreations()));
+        commonOptions.print(json);
+    }
+
+    private static JsonArray array(Collection<?> items) {
+        JsonArray array = new JsonArray();
+        items.forEach(item -> array.add(item.toString()));
+        return array;
+    }
+
+    /// Prints outputs; the sensitive ones without their values.
+    protected void printOutputs(Map<String, JsonObject> outputs) {
+        outputs.forEach((name, output) -> {
+            Value value = StoredOutputs.decode(output);
+            printOutput(name, value, name + " = " + (value.isSensitive() ? value : JsonValues.encode(value)));
+        });
+    }
+
+    protected void printOutput(String name, Value value, String human) {
+        JsonObject json = new JsonObject();
+        json.addProperty("name", name);
+        if (value.isSensitive()) {
+            json.addProperty("sensitive", true);
+        } else {
+            json.add("value", JsonValues.encode(value));
+        }
+        commonOptions.print(commonOptions.isStructured() ? commonOptions.format(json) : human);
+    }
+}

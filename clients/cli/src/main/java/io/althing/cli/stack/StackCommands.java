@@ -1,0 +1,245 @@
+package io.althing.cli.stack;
+
+import com.google.gson.JsonObject;
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CommandGroup;
+import io.althing.cli.command.HasArguments;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.Althing;
+import io.althing.format.hcl.Diagnostics;
+import io.althing.format.hcl.HclException;
+import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.StackException;
+import io.althing.stacks.config.ConfigGraph;
+import io.althing.stacks.config.Configuration;
+import io.althing.stacks.engine.Stack;
+import io.althing.stacks.engine.StoredOutputs;
+import io.althing.stacks.plan.Plan;
+import io.althing.stacks.plan.PlanOptions;
+import io.althing.stacks.state.ResourceAddress;
+import io.althing.stacks.state.StateFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/// Plans and applies folders of `.tf` files.
+public final class StackCommands {
+    /// The exit code with which Terraform reports differences.
+    private static final int DIFFERENT = 2;
+
+    private StackCommands() {}
+
+    public static CommandLine of(Terminal terminal) {
+        return CommandGroup.of(
+                new ShowPlan(terminal),
+                new ApplyCommand(terminal, false),
+                new ApplyCommand(terminal, true),
+                new ShowDrift(terminal),
+                new ImportObject(terminal),
+                new ShowOutput(terminal),
+                new ShowGraph(terminal),
+                new Recover(terminal));
+    }
+
+    private static final class ShowPlan extends StackCommand {
+        private boolean destroys;
+        private boolean hasDetailedExitCode;
+        private @Nullable Path file;
+
+        ShowPlan(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            arguments.name("plan", "Show what an apply would change. It changes nothing and takes no lock.");
+            stack.declareName(arguments);
+            stack.declareProviders(arguments);
+            stack.declareTargets(arguments);
+            stack.declareReplacements(arguments);
+            arguments.flag("--destroy", "plan to destroy all objects", value -> destroys = value);
+            arguments.flag(
+                    "--detailed-exitcode", "exit with 2 if there are changes", value -> hasDetailedExitCode = value);
+            arguments.option("--out", "FILE", "save the plan for `apply --plan`", Path.class, value -> file = value);
+        }
+
+        @Override
+        protected void execute(Althing althing) {
+            try (Stack opened = stack.open(althing, commonOptions)) {
+                Plan plan = opened.plan(stack.planOptions(destroys));
+                print(plan);
+                if (file != null) {
+                    Files.writeString(file, opened.save(plan).toJson());
+                }
+                exitCode = hasDetailedExitCode && plan.hasChanges() ? DIFFERENT : 0;
+            } catch (IOException e) {
+                throw CommandFailure.failed("cannot save the plan: " + e);
+            }
+        }
+    }
+
+    private static final class ShowDrift extends StackCommand {
+        ShowDrift(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            arguments.name(
+                    "drift", "Show what has changed outside since the last apply, and exit with 1 if anything has.");
+            stack.declareName(arguments);
+            stack.declareProviders(arguments);
+        }
+
+        @Override
+        protected void execute(Althing althing) {
+            try (Stack opened = stack.open(althing, commonOptions)) {
+                Plan plan = opened.plan(PlanOptions.normal());
+                if (plan.drift().isEmpty() && !commonOptions.isStructured()) {
+                    commonOptions.print("No drift. Nothing has changed outside since the last apply.");
+                } else {
+                    print(plan);
+                }
+                exitCode = plan.drift().isEmpty() ? 0 : CommandFailure.FAILED;
+            }
+        }
+    }
+
+    private static final class ImportObject extends StackCommand {
+        private String address = "";
+        private String id = "";
+
+        ImportObject(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            arguments.name("import", "Add an existing object to the state, for a resource of the configuration.");
+            arguments.parameter("ADDRESS", "such as random_id.suffix", value -> address = value);
+            arguments.parameter("ID", "as the provider documents it for imports", value -> id = value);
+            stack.declareName(arguments);
+            stack.declareLock(arguments);
+            stack.declareProviders(arguments);
+        }
+
+        @Override
+        protected void execute(Althing althing) {
+            try (Stack opened = stack.open(althing, commonOptions)) {
+                opened.importObject(address, id);
+                commonOptions.print("imported " + address, "imported", address);
+            }
+        }
+    }
+
+    private static final class ShowOutput extends StackCommand {
+        private String raw = "";
+
+        ShowOutput(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            arguments.name("output", "Show the outputs in the state. Sensitive ones are hidden.");
+            stack.declareName(arguments);
+            arguments.option(
+                    "--raw",
+                    "OUTPUT",
+                    "show only this value, without quotes, even if it is sensitive",
+                    value -> raw = value);
+        }
+
+        @Override
+        protected void execute(Althing althing) {
+            StateFile state = StateFile.parse(althing.stack(stack.name())
+                    .read()
+                    .orElseThrow(() -> CommandFailure.failed(
+                            "there is no state '" + stack.name() + "'; `ctl state list` shows those that exist")));
+            if (raw.isEmpty()) {
+                printOutputs(state.outputs());
+                return;
+            }
+            JsonObject output = state.outputs().get(raw);
+            if (output == null) {
+                throw CommandFailure.failed("there is no output '" + raw + "'; the state has "
+                        + state.outputs().keySet());
+            }
+            Value value = StoredOutputs.decode(output).unmarked();
+            printOutput(
+                    raw,
+                    value,
+                    value.type().equals(Type.STRING)
+                            ? value.asString()
+                            : JsonValues.encode(value).toString());
+        }
+    }
+
+    private static final class ShowGraph implements Callable<Integer>, HasArguments {
+        private final StackArguments stack = new StackArguments();
+        private final Terminal terminal;
+
+        ShowGraph(Terminal terminal) {
+            this.terminal = terminal;
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            arguments.name(
+                    "graph", "Show the dependencies between resources in Graphviz's language; needs no cluster.");
+            stack.declareFolder(arguments);
+            arguments.help();
+        }
+
+        @Override
+        public Integer call() {
+            try {
+                Diagnostics errors = new Diagnostics();
+                ConfigGraph graph = new ConfigGraph(Configuration.load(stack.folder(), errors), errors);
+                errors.throwIfAny();
+                terminal.out().println(graph.toDot());
+                return 0;
+            } catch (HclException | StackException e) {
+                throw CommandFailure.failed(String.valueOf(e.getMessage()).replace("\n", "\nalthing: "));
+            }
+        }
+    }
+
+    private static final class Recover extends StackCommand {
+        Recover(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        public void declare(Arguments arguments) {
+            super.declare(arguments);
+            arguments.name(
+                    "recover", "Save what an interrupted apply has done in the state, so that OpenTofu can go on.");
+            stack.declareName(arguments);
+            stack.declareLock(arguments);
+            stack.declareAssumption(arguments);
+        }
+
+        @Override
+        protected void execute(Althing althing) {
+            List<ResourceAddress> unknown = Stack.recover(
+                    stack.backend(althing), stack.planOptions(false).assumesNotCreated());
+            if (!unknown.isEmpty()) {
+                throw new StackException("the outcome of these creations is unknown: " + unknown + "\nuse `ctl stack"
+                        + " import` for each object that exists, and then `ctl stack recover --assume-not-created`");
+            }
+            commonOptions.print("the state of " + stack.name() + " is complete", "recovered", stack.name());
+        }
+    }
+}
