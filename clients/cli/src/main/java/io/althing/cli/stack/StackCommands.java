@@ -14,7 +14,7 @@ import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
 import io.althing.stacks.config.ConfigGraph;
-import io.althing.stacks.config.Configuration;
+import io.althing.stacks.config.StackConfig;
 import io.althing.stacks.engine.Stack;
 import io.althing.stacks.engine.StoredOutputs;
 import io.althing.stacks.plan.Plan;
@@ -206,7 +206,7 @@ public final class StackCommands {
         public Integer call() {
             try {
                 Diagnostics errors = new Diagnostics();
-                ConfigGraph graph = new ConfigGraph(Configuration.load(stack.folder(), errors), errors);
+                ConfigGraph graph = new ConfigGraph(StackConfig.load(stack.folder(), errors), errors);
                 errors.throwIfAny();
                 terminal.out().println(graph.toDot());
                 return 0;

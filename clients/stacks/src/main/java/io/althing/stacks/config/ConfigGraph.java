@@ -36,7 +36,7 @@ public final class ConfigGraph {
     private final Map<String, ResourceConfig> resources;
     private final Diagnostics diagnostics;
 
-    public ConfigGraph(Configuration configuration, Diagnostics diagnostics) {
+    public ConfigGraph(StackConfig configuration, Diagnostics diagnostics) {
         this.diagnostics = diagnostics;
         this.resources = configuration.resources();
         resources.values().forEach(resource -> types.add(resource.type()));

@@ -7,8 +7,8 @@ import io.althing.format.hcl.syntax.Block;
 import io.althing.format.hcl.syntax.Body;
 import io.althing.format.hcl.syntax.HclParser;
 import io.althing.stacks.StackException;
+import io.althing.stacks.state.JournaledState;
 import io.althing.stacks.state.ProviderAddress;
-import io.althing.stacks.state.RecoveredState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,16 +41,16 @@ final class ConfigLoader {
         this.diagnostics = diagnostics;
     }
 
-    Configuration load() {
+    StackConfig load() {
         ModuleConfig root = module("", Path.of(""), Map.of(), null)
                 .orElseThrow(() ->
                         new StackException("there are no .tf files in " + folder + "; name the folder of the stack"));
-        return new Configuration(
+        return new StackConfig(
                 folder,
                 root,
                 providers,
                 versions,
-                RecoveredState.fingerprintOf(fingerprints.toString()),
+                JournaledState.fingerprintOf(fingerprints.toString()),
                 backendAddress);
     }
 
@@ -94,7 +94,7 @@ final class ConfigLoader {
                             "JSON, .tofu and override files are not supported; use OpenTofu for this stack");
                 } else if (name.endsWith(".tf") && !name.startsWith(".")) {
                     String text = Files.readString(file);
-                    fingerprints.append(shown).append(RecoveredState.fingerprintOf(text));
+                    fingerprints.append(shown).append(JournaledState.fingerprintOf(text));
                     bodies.add(HclParser.parse(shown, text, diagnostics));
                 }
             }

@@ -9,7 +9,7 @@ import io.althing.stacks.plan.Plan;
 import io.althing.stacks.plan.ResourceChange;
 import io.althing.stacks.state.ApplyListener.Step;
 import io.althing.stacks.state.ObjectAddress;
-import io.althing.stacks.state.StoredObject;
+import io.althing.stacks.state.StateObject;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -102,7 +102,7 @@ final class ApplyGraph {
         DependencyGraph<String> configured = new DependencyGraph<>();
         for (ResourceChange change : plan.pending()) {
             String block = change.address().resource().block();
-            StoredObject object = plan.refreshed().get(change.address());
+            StateObject object = plan.refreshed().get(change.address());
             for (String each : object == null ? List.<String>of() : object.dependencies()) {
                 stored.depend(block, each);
                 both.depend(block, each);

@@ -20,7 +20,7 @@ import io.althing.stacks.state.JournalEntry.Kind;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ProviderAddress;
 import io.althing.stacks.state.ResourceAddress;
-import io.althing.stacks.state.StoredObject;
+import io.althing.stacks.state.StateObject;
 import io.althing.stacks.state.WorkingState;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +119,7 @@ final class ObjectApplier {
         Value value;
         if (resource.isData()) {
             value = driver.readData(config);
-            state.put(address, driver.store(StoredObject.empty(resource.provider()), new Stored(value)));
+            state.put(address, driver.store(StateObject.empty(resource.provider()), new Stored(value)));
         } else if (work.change().action() == PlannedAction.UPDATE) {
             value = update(work, resource, driver, config);
         } else {
@@ -143,8 +143,8 @@ final class ObjectApplier {
         if (!applied.state().value().isPresent()) {
             state.record(Kind.NOT_CREATED, address, null);
         } else {
-            StoredObject object =
-                    ordered(driver.store(StoredObject.empty(resource.provider()), applied.state()), resource);
+            StateObject object =
+                    ordered(driver.store(StateObject.empty(resource.provider()), applied.state()), resource);
             ObjectAddress deposed = work.deposed();
             state.record(
                     deposed == null ? Kind.CREATED : Kind.REPLACED,
@@ -156,7 +156,7 @@ final class ObjectApplier {
 
     private Value update(ApplyGraph.Work work, ResourceConfig resource, ResourceDriver driver, Value config) {
         ObjectAddress address = work.step().address();
-        StoredObject object = requireNonNull(state.get(address));
+        StateObject object = requireNonNull(state.get(address));
         Stored prior = stored(object, driver);
         ResourceDriver.Proposal proposal = propose(work, prior, resource, driver, config);
         Provider.Applied applied =
@@ -175,7 +175,7 @@ final class ObjectApplier {
     }
 
     private void delete(ObjectAddress address, ResourceDriver driver) {
-        StoredObject object = requireNonNull(state.get(address));
+        StateObject object = requireNonNull(state.get(address));
         state.intend(Kind.DELETING, address);
         Provider.Applied applied = driver.delete(stored(object, driver));
         if (applied.errors().isEmpty()) {
@@ -201,11 +201,11 @@ final class ObjectApplier {
         return new ValueException("its change now differs from the plan, so it was not made; plan again");
     }
 
-    private static Stored stored(StoredObject object, ResourceDriver driver) {
+    private static Stored stored(StateObject object, ResourceDriver driver) {
         return new Stored(ResourceDriver.peek(object, driver.schema()), ByteString.copyFrom(object.privateData()));
     }
 
-    private StoredObject ordered(StoredObject object, ResourceConfig resource) {
+    private StateObject ordered(StateObject object, ResourceConfig resource) {
         return object.withOrder(
                 dependencies.computeIfAbsent(resource.block(), context.graph()::resourcesBefore),
                 plan.createdFirst().contains(resource.block()));

@@ -15,7 +15,7 @@ import io.althing.stacks.scope.Evaluation;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ProviderAddress;
 import io.althing.stacks.state.ResourceAddress;
-import io.althing.stacks.state.StoredObject;
+import io.althing.stacks.state.StateObject;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 final class ObjectPlanner {
     private final StackContext context;
     private final PlanOptions options;
-    private final Map<ObjectAddress, StoredObject> objects;
+    private final Map<ObjectAddress, StateObject> objects;
     private final Set<String> createdFirst;
     private final Set<ResourceAddress> replacements;
     private final Evaluation evaluation;
@@ -40,7 +40,7 @@ final class ObjectPlanner {
     ObjectPlanner(
             StackContext context,
             PlanOptions options,
-            Map<ObjectAddress, StoredObject> objects,
+            Map<ObjectAddress, StateObject> objects,
             Set<String> createdFirst) {
         this.context = context;
         this.options = options;
@@ -114,7 +114,7 @@ final class ObjectPlanner {
         Value value = driver.readData(config);
         objects.put(
                 instance.current(),
-                driver.store(StoredObject.empty(instance.resource().provider()), new Stored(value)));
+                driver.store(StateObject.empty(instance.resource().provider()), new Stored(value)));
         return ResourceChange.of(instance.current(), PlannedAction.NO_OP, value, value, "");
     }
 
@@ -178,7 +178,7 @@ final class ObjectPlanner {
     }
 
     private Stored refresh(ObjectAddress address, ProviderAddress provider, ResourceDriver driver) {
-        StoredObject object = objects.get(address);
+        StateObject object = objects.get(address);
         if (object == null) {
             return driver.absent();
         }

@@ -7,7 +7,7 @@ import io.althing.stacks.state.InstanceKey;
 import io.althing.stacks.state.ModulePath;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ResourceAddress;
-import io.althing.stacks.state.StoredObject;
+import io.althing.stacks.state.StateObject;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -24,7 +24,7 @@ final class PlanSelection {
     private final Set<String> named = new HashSet<>();
     private final Set<String> nodes = new LinkedHashSet<>();
 
-    PlanSelection(StackContext context, PlanOptions options, Map<ObjectAddress, StoredObject> objects) {
+    PlanSelection(StackContext context, PlanOptions options, Map<ObjectAddress, StateObject> objects) {
         this.context = context;
         this.targets = options.targets().stream().map(ResourceAddress::parts).toList();
         DependencyGraph<String> graph = context.graph().graph();
@@ -56,7 +56,7 @@ final class PlanSelection {
         }
     }
 
-    private void addDependants(Map<ObjectAddress, StoredObject> objects) {
+    private void addDependants(Map<ObjectAddress, StateObject> objects) {
         objects.forEach((address, object) -> {
             String block = address.resource().block();
             if (!Collections.disjoint(object.dependencies(), named)

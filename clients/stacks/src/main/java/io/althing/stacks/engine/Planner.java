@@ -14,11 +14,11 @@ import io.althing.stacks.plan.Plan;
 import io.althing.stacks.plan.PlanOptions;
 import io.althing.stacks.resource.ValuePaths;
 import io.althing.stacks.state.InstanceKey;
+import io.althing.stacks.state.JournaledState;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ProviderAddress;
-import io.althing.stacks.state.RecoveredState;
 import io.althing.stacks.state.ResourceAddress;
-import io.althing.stacks.state.StoredObject;
+import io.althing.stacks.state.StateObject;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,8 +38,8 @@ import java.util.stream.Collectors;
 final class Planner implements GraphWalk.Visitor<String> {
     private final StackContext context;
     private final PlanOptions options;
-    private final RecoveredState basis;
-    private final Map<ObjectAddress, StoredObject> objects;
+    private final JournaledState basis;
+    private final Map<ObjectAddress, StateObject> objects;
     private final Map<String, List<ObjectAddress>> storedByBlock;
     private final PlanSelection selection;
     private final Set<String> createdFirst;
@@ -47,7 +47,7 @@ final class Planner implements GraphWalk.Visitor<String> {
     private final Problems problems = new Problems();
     private final Set<String> providerInputs = new HashSet<>();
 
-    Planner(StackContext context, PlanOptions options, RecoveredState basis) {
+    Planner(StackContext context, PlanOptions options, JournaledState basis) {
         this.context = context;
         this.options = options;
         this.basis = basis;

@@ -7,8 +7,8 @@ import io.althing.format.hcl.HclException;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
 import io.althing.stacks.config.ConfigGraph;
-import io.althing.stacks.config.Configuration;
 import io.althing.stacks.config.ResourceConfig;
+import io.althing.stacks.config.StackConfig;
 import io.althing.stacks.plan.Plan;
 import io.althing.stacks.plan.PlanOptions;
 import io.althing.stacks.plan.SavedPlan;
@@ -22,12 +22,12 @@ import io.althing.stacks.scope.Evaluation;
 import io.althing.stacks.scope.RootVariables;
 import io.althing.stacks.state.ApplyListener;
 import io.althing.stacks.state.JournalEntry;
+import io.althing.stacks.state.JournaledState;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ProviderAddress;
-import io.althing.stacks.state.RecoveredState;
 import io.althing.stacks.state.ResourceAddress;
 import io.althing.stacks.state.StackBackend;
-import io.althing.stacks.state.StoredObject;
+import io.althing.stacks.state.StateObject;
 import io.althing.stacks.state.WorkingState;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -85,7 +85,7 @@ public final class Stack implements AutoCloseable {
     public static Stack open(
             StackOptions options, StackBackend backend, BiFunction<String, String, Provider> providers) {
         Diagnostics errors = new Diagnostics();
-        Configuration configuration = Configuration.load(options.folder(), errors);
+        StackConfig configuration = StackConfig.load(options.folder(), errors);
         ConfigGraph graph = new ConfigGraph(configuration, errors);
         Map<String, Value> inputs = RootVariables.read(
                 configuration, options.environment(), options.variableFiles(), options.variables(), errors);
@@ -106,7 +106,7 @@ public final class Stack implements AutoCloseable {
         return new Stack(options, context, backend);
     }
 
-    public Configuration configuration() {
+    public StackConfig configuration() {
         return context.configuration();
     }
 
@@ -127,7 +127,7 @@ public final class Stack implements AutoCloseable {
 
     /// Refreshes and plans. This writes nothing and needs no lock.
     public Plan plan(PlanOptions what) {
-        RecoveredState basis = RecoveredState.of(backend.read());
+        JournaledState basis = JournaledState.of(backend.read());
         Path local = options.folder().resolve("terraform.tfstate");
         if (basis.state().serial() == 0 && !basis.hasJournal() && local.toFile().length() > 0) {
             throw new StackException("the stack has no state in the cluster, but " + local + " has one; upload it with"
@@ -177,12 +177,12 @@ public final class Stack implements AutoCloseable {
             if (!plan.configuration().equals(configuration().fingerprint())) {
                 throw stale("the .tf files have changed");
             }
-            if (!RecoveredState.of(backend.read())
+            if (!JournaledState.of(backend.read())
                     .fingerprint()
                     .equals(plan.basis().fingerprint())) {
                 throw stale("the state has changed");
             }
-            return new Applier(context, plan, requireNonNull(writer), listener).apply();
+            return new PlanApplier(context, plan, requireNonNull(writer), listener).apply();
         }
     }
 
@@ -200,7 +200,7 @@ public final class Stack implements AutoCloseable {
             throw new StackException(address.block() + " is no resource in the configuration; write its block first");
         }
         try (Held _ = lock("import")) {
-            RecoveredState basis = RecoveredState.of(backend.read());
+            JournaledState basis = JournaledState.of(backend.read());
             ObjectAddress current = ObjectAddress.current(address);
             Evaluation evaluation = context.evaluationOf(basis.state().objects()::get);
             if (basis.state().objects().containsKey(current)) {
@@ -216,7 +216,7 @@ public final class Stack implements AutoCloseable {
             }
             WorkingState state = new WorkingState(basis, requireNonNull(writer));
             state.record(
-                    JournalEntry.Kind.CREATED, current, driver.store(StoredObject.empty(resource.provider()), object));
+                    JournalEntry.Kind.CREATED, current, driver.store(StateObject.empty(resource.provider()), object));
             state.save(basis.state().outputs());
         } catch (ProviderException | HclException e) {
             throw Problems.at(resource, address, String.valueOf(e.getMessage()));
@@ -228,7 +228,7 @@ public final class Stack implements AutoCloseable {
     /// @return the creations whose outcome is unknown; the journal stays while there are any
     public static List<ResourceAddress> recover(StackBackend backend, boolean assumesNotCreated) {
         try (StackBackend.Writer held = backend.lock("recover")) {
-            RecoveredState basis = RecoveredState.of(backend.read());
+            JournaledState basis = JournaledState.of(backend.read());
             WorkingState state = new WorkingState(basis, held);
             if (assumesNotCreated) {
                 state.assumeNotCreated();

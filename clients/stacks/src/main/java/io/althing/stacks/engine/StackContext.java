@@ -2,8 +2,8 @@ package io.althing.stacks.engine;
 
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.config.ConfigGraph;
-import io.althing.stacks.config.Configuration;
 import io.althing.stacks.config.ResourceConfig;
+import io.althing.stacks.config.StackConfig;
 import io.althing.stacks.graph.Parallelism;
 import io.althing.stacks.resource.ProviderPool;
 import io.althing.stacks.resource.ResourceDriver;
@@ -11,7 +11,7 @@ import io.althing.stacks.scope.Evaluation;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ProviderAddress;
 import io.althing.stacks.state.ResourceAddress;
-import io.althing.stacks.state.StoredObject;
+import io.althing.stacks.state.StateObject;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param inputs the variables of the root module
 /// @param stopped set when no further step may begin
 record StackContext(
-        Configuration configuration,
+        StackConfig configuration,
         ConfigGraph graph,
         Map<String, Value> inputs,
         ProviderPool providers,
@@ -34,7 +34,7 @@ record StackContext(
     }
 
     /// Returns an evaluation in which resources have their stored values.
-    Evaluation evaluationOf(Function<ObjectAddress, @Nullable StoredObject> state) {
+    Evaluation evaluationOf(Function<ObjectAddress, @Nullable StateObject> state) {
         return evaluation(
                 Evaluation.Stage.APPLY,
                 (resource, address) ->
@@ -47,7 +47,7 @@ record StackContext(
     }
 
     /// Returns the provider in the configuration, or else the one in the state.
-    ProviderAddress providerOf(ObjectAddress address, StoredObject object) {
+    ProviderAddress providerOf(ObjectAddress address, StateObject object) {
         ResourceConfig resource = resource(address.resource().block());
         return resource == null ? object.provider() : resource.provider();
     }

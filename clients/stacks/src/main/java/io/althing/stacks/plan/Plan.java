@@ -2,9 +2,9 @@ package io.althing.stacks.plan;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.althing.stacks.state.JournaledState;
 import io.althing.stacks.state.ObjectAddress;
-import io.althing.stacks.state.RecoveredState;
-import io.althing.stacks.state.StoredObject;
+import io.althing.stacks.state.StateObject;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,9 +24,9 @@ import javax.crypto.spec.PBEKeySpec;
 /// @param createdFirst the blocks whose objects are destroyed after their replacements exist
 public record Plan(
         PlanOptions options,
-        RecoveredState basis,
+        JournaledState basis,
         String configuration,
-        SortedMap<ObjectAddress, StoredObject> refreshed,
+        SortedMap<ObjectAddress, StateObject> refreshed,
         List<ResourceChange> changes,
         List<ResourceChange> drift,
         List<OutputChange> outputs,
@@ -83,7 +83,7 @@ public record Plan(
         outputs.forEach(output ->
                 all.append('\n').append(output.name()).append(output.after().unmarked()));
         var key = new PBEKeySpec(
-                RecoveredState.fingerprintOf(all.toString()).toCharArray(),
+                JournaledState.fingerprintOf(all.toString()).toCharArray(),
                 basis.fingerprint().getBytes(UTF_8),
                 DIGEST_ROUNDS,
                 256);

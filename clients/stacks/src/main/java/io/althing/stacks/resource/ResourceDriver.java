@@ -9,7 +9,7 @@ import io.althing.stacks.provider.BlockSchema;
 import io.althing.stacks.provider.Provider;
 import io.althing.stacks.provider.Provider.Stored;
 import io.althing.stacks.provider.ProviderException;
-import io.althing.stacks.state.StoredObject;
+import io.althing.stacks.state.StateObject;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class ResourceDriver {
     }
 
     /// Returns a stored value without asking the provider; unknown if it needs an upgrade.
-    public static Value peek(@Nullable StoredObject object, BlockSchema schema) {
+    public static Value peek(@Nullable StateObject object, BlockSchema schema) {
         return object == null || object.schemaVersion() != schema.version()
                 ? Value.unknown(schema.type())
                 : SensitiveMarks.mark(
@@ -57,7 +57,7 @@ public final class ResourceDriver {
     }
 
     /// Returns a stored object in the provider's current schema.
-    public Stored load(StoredObject object) {
+    public Stored load(StateObject object) {
         if (object.schemaVersion() > schema.version()) {
             throw new ProviderException("a newer version of the provider has written this object; use that version");
         }
@@ -68,7 +68,7 @@ public final class ResourceDriver {
     }
 
     /// Returns `base` with another value. Unknown parts, which a failed apply leaves, become null.
-    public StoredObject store(StoredObject base, Stored object) {
+    public StateObject store(StateObject base, Stored object) {
         Value value = known(object.value());
         return base.withValue(
                 schema.version(),

@@ -6,9 +6,9 @@ import io.althing.format.hcl.syntax.Body;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
 import io.althing.stacks.config.ConfigGraph;
-import io.althing.stacks.config.Configuration;
 import io.althing.stacks.config.ModuleConfig;
 import io.althing.stacks.config.ResourceConfig;
+import io.althing.stacks.config.StackConfig;
 import io.althing.stacks.provider.BlockSchema;
 import io.althing.stacks.state.ModulePath;
 import io.althing.stacks.state.ProviderAddress;
@@ -34,7 +34,7 @@ public final class Evaluation {
         APPLY
     }
 
-    final Configuration configuration;
+    final StackConfig configuration;
     final ConfigGraph graph;
     final Stage stage;
     final Map<String, Value> inputs;
@@ -47,7 +47,7 @@ public final class Evaluation {
     /// @param inputs the variables of the root module that were given
     /// @param objects gives the value of a resource instance
     public Evaluation(
-            Configuration configuration,
+            StackConfig configuration,
             ConfigGraph graph,
             Stage stage,
             Map<String, Value> inputs,

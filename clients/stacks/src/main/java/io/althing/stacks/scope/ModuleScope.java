@@ -71,7 +71,7 @@ public final class ModuleScope {
             ModuleConfig.Call call = requireNonNull(module.calls().get(name));
             Map<InstanceKey, ModuleScope> scopes = new LinkedHashMap<>();
             var all = evaluation.graph.isCyclic(ConfigGraph.expansionOf(call.module()))
-                    ? Instances.unknown(call.repetition())
+                    ? InstanceKeys.unknown(call.repetition())
                     : expand(call.repetition());
             all.forEach((key, symbols) -> scopes.put(
                     key,
@@ -82,7 +82,7 @@ public final class ModuleScope {
     }
 
     private Map<InstanceKey, Map<String, Value>> expand(Repetition repetition) {
-        return evaluation.checked(errors -> Instances.of(
+        return evaluation.checked(errors -> InstanceKeys.of(
                 repetition, isChecking(), errors, (expression, type) -> evaluate(expression, type, Map.of(), errors)));
     }
 
@@ -182,7 +182,7 @@ public final class ModuleScope {
                     case Repetition.ForEach _ -> Value.unknown(new Type.MapOf(one.type()));
                 };
             }
-            return Instances.gather(
+            return InstanceKeys.gather(
                     resource.repetition(),
                     instances(resource).keySet(),
                     key -> evaluation.objects.apply(resource, resource.address(path, key)));
@@ -207,7 +207,7 @@ public final class ModuleScope {
             Map<InstanceKey, ModuleScope> scopes = children(call.name());
             return used.isEmpty() && isChecking()
                     ? Value.UNKNOWN
-                    : Instances.gather(
+                    : InstanceKeys.gather(
                             call.repetition(),
                             scopes.keySet(),
                             key -> Value.object(used.stream()

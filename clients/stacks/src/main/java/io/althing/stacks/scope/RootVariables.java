@@ -9,8 +9,8 @@ import io.althing.format.hcl.value.JsonValues;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
 import io.althing.stacks.StackException;
-import io.althing.stacks.config.Configuration;
 import io.althing.stacks.config.ModuleConfig;
+import io.althing.stacks.config.StackConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ public final class RootVariables {
 
     /// Later sources win: `TF_VAR_` variables, `terraform.tfvars`, `*.auto.tfvars`, `files`, `given`.
     public static Map<String, Value> read(
-            Configuration configuration,
+            StackConfig configuration,
             Map<String, String> environment,
             List<Path> files,
             Map<String, String> given,

@@ -15,7 +15,7 @@ public record JournalEntry(
         long serial,
         Kind kind,
         ObjectAddress address,
-        @Nullable StoredObject object) {
+        @Nullable StateObject object) {
     /// The names are stored.
     public enum Kind {
         CREATING,
@@ -56,18 +56,18 @@ public record JournalEntry(
                         ResourceAddress.parse(json.get("address").getAsString()),
                         json.get("deposed").getAsString()),
                 json.get("object") instanceof JsonObject object
-                        ? new StoredObject(
+                        ? new StateObject(
                                 ProviderAddress.parse(json.get("provider").getAsString()), object)
                         : null);
     }
 
     /// Applies the outcome to the objects of a state.
-    void change(Map<ObjectAddress, StoredObject> objects) {
+    void change(Map<ObjectAddress, StateObject> objects) {
         ObjectAddress current = ObjectAddress.current(address.resource());
         if (kind == Kind.REMOVED) {
             objects.remove(address);
         } else if (object != null) {
-            StoredObject previous = objects.put(kind == Kind.REPLACED ? current : address, object);
+            StateObject previous = objects.put(kind == Kind.REPLACED ? current : address, object);
             if (kind == Kind.REPLACED && previous != null) {
                 objects.put(address, previous.withOrder(previous.dependencies(), true));
             }

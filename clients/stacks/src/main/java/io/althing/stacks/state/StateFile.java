@@ -25,7 +25,7 @@ public record StateFile(
         String lineage,
         long serial,
         SortedMap<String, JsonObject> outputs,
-        SortedMap<ObjectAddress, StoredObject> objects) {
+        SortedMap<ObjectAddress, StateObject> objects) {
     private static final int FORMAT = 4;
 
     /// The last version that Terraform and OpenTofu have in common.
@@ -56,7 +56,7 @@ public record StateFile(
             if (root.get("outputs") instanceof JsonObject all) {
                 all.asMap().forEach((name, output) -> outputs.put(name, output.getAsJsonObject()));
             }
-            SortedMap<ObjectAddress, StoredObject> objects = new TreeMap<>();
+            SortedMap<ObjectAddress, StateObject> objects = new TreeMap<>();
             if (root.get("resources") instanceof JsonArray all) {
                 all.forEach(resource -> read(resource.getAsJsonObject(), objects));
             }
@@ -75,7 +75,7 @@ public record StateFile(
         return object.get(name);
     }
 
-    private static void read(JsonObject resource, Map<ObjectAddress, StoredObject> objects) {
+    private static void read(JsonObject resource, Map<ObjectAddress, StateObject> objects) {
         ResourceAddress address = ResourceAddress.parse(
                 (resource.has("module") ? resource.get("module").getAsString() + "." : "")
                         + (field(resource, "mode").getAsString().equals("data") ? "data." : "")
@@ -94,7 +94,7 @@ public record StateFile(
                         : new InstanceKey.Name(given.getAsString());
             }
             String deposed = instance.remove("deposed") instanceof JsonPrimitive given ? given.getAsString() : "";
-            objects.put(new ObjectAddress(address.withKey(key), deposed), new StoredObject(provider, instance));
+            objects.put(new ObjectAddress(address.withKey(key), deposed), new StateObject(provider, instance));
         }
     }
 
@@ -124,7 +124,7 @@ public record StateFile(
         return (text + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    private static JsonObject resource(ResourceAddress address, StoredObject first) {
+    private static JsonObject resource(ResourceAddress address, StateObject first) {
         JsonObject resource = new JsonObject();
         if (!address.module().isRoot()) {
             resource.addProperty("module", address.module().toString());
@@ -137,7 +137,7 @@ public record StateFile(
         return resource;
     }
 
-    private static JsonObject instance(ObjectAddress address, StoredObject object) {
+    private static JsonObject instance(ObjectAddress address, StateObject object) {
         JsonObject instance = new JsonObject();
         switch (address.resource().key()) {
             case InstanceKey.None _ -> {}

@@ -10,16 +10,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The state while it is changed under the lock. Each change is also written to the journal, so
-/// that [RecoveredState] arrives at the same objects after a crash.
+/// that [JournaledState] arrives at the same objects after a crash.
 public final class WorkingState {
     private final StackBackend.Writer writer;
     // The monitor guards all fields below.
-    private final SortedMap<ObjectAddress, StoredObject> objects;
+    private final SortedMap<ObjectAddress, StateObject> objects;
     private final SortedSet<ResourceAddress> unknownCreations;
     private StateFile written;
     private boolean hasJournal;
 
-    public WorkingState(RecoveredState start, StackBackend.Writer writer) {
+    public WorkingState(JournaledState start, StackBackend.Writer writer) {
         this.writer = writer;
         this.written = start.state();
         this.objects = new TreeMap<>(written.objects());
@@ -28,17 +28,17 @@ public final class WorkingState {
     }
 
     /// Replaces all objects in memory; [#save] makes that durable.
-    public synchronized void reset(Map<ObjectAddress, StoredObject> refreshed) {
+    public synchronized void reset(Map<ObjectAddress, StateObject> refreshed) {
         objects.clear();
         objects.putAll(refreshed);
     }
 
     /// Stores an object in memory only, for a change that can be repeated.
-    public synchronized void put(ObjectAddress address, StoredObject object) {
+    public synchronized void put(ObjectAddress address, StateObject object) {
         objects.put(address, object);
     }
 
-    public synchronized @Nullable StoredObject get(ObjectAddress address) {
+    public synchronized @Nullable StateObject get(ObjectAddress address) {
         return objects.get(address);
     }
 
@@ -63,14 +63,14 @@ public final class WorkingState {
     }
 
     /// Records an outcome. It stays in memory even if this throws, so that [#save] can store it.
-    public void record(JournalEntry.Kind kind, ObjectAddress address, @Nullable StoredObject object) {
+    public void record(JournalEntry.Kind kind, ObjectAddress address, @Nullable StateObject object) {
         JournalEntry entry = entry(kind, address, object);
         remember(entry);
         writer.append(entry.toBytes());
     }
 
     private synchronized JournalEntry entry(
-            JournalEntry.Kind kind, ObjectAddress address, @Nullable StoredObject object) {
+            JournalEntry.Kind kind, ObjectAddress address, @Nullable StateObject object) {
         hasJournal = true;
         return new JournalEntry(written.serial(), kind, address, object);
     }

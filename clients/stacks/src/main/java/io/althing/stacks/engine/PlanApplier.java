@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /// Walks the steps of a plan, tells the listeners, and saves the state however the walk ends.
-final class Applier implements GraphWalk.Visitor<String> {
+final class PlanApplier implements GraphWalk.Visitor<String> {
     private final StackContext context;
     private final Plan plan;
     private final WorkingState state;
@@ -30,7 +30,7 @@ final class Applier implements GraphWalk.Visitor<String> {
     private final Problems problems = new Problems();
     private final Map<Step, Status> statuses = new ConcurrentHashMap<>();
 
-    Applier(StackContext context, Plan plan, StackBackend.Writer writer, ApplyListener listener) {
+    PlanApplier(StackContext context, Plan plan, StackBackend.Writer writer, ApplyListener listener) {
         this.context = context;
         this.plan = plan;
         this.state = new WorkingState(plan.basis(), writer);

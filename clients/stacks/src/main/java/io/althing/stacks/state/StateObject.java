@@ -11,12 +11,12 @@ import java.util.List;
 ///
 /// @param json an element of `instances` without its keys; never changed. It is kept as JSON, so
 ///     that fields of newer versions of Terraform survive.
-public record StoredObject(ProviderAddress provider, JsonObject json) {
+public record StateObject(ProviderAddress provider, JsonObject json) {
     private static final String DEPENDENCIES = "dependencies";
     private static final String CREATE_FIRST = "create_before_destroy";
 
-    public static StoredObject empty(ProviderAddress provider) {
-        return new StoredObject(provider, new JsonObject());
+    public static StateObject empty(ProviderAddress provider) {
+        return new StateObject(provider, new JsonObject());
     }
 
     public long schemaVersion() {
@@ -55,7 +55,7 @@ public record StoredObject(ProviderAddress provider, JsonObject json) {
                 : List.of();
     }
 
-    public StoredObject withValue(long schemaVersion, JsonElement attributes, JsonArray sensitive, byte[] privateData) {
+    public StateObject withValue(long schemaVersion, JsonElement attributes, JsonArray sensitive, byte[] privateData) {
         JsonObject copy = copy();
         copy.addProperty("schema_version", schemaVersion);
         copy.add("attributes", attributes);
@@ -64,10 +64,10 @@ public record StoredObject(ProviderAddress provider, JsonObject json) {
         if (privateData.length > 0) {
             copy.addProperty("private", Base64.getEncoder().encodeToString(privateData));
         }
-        return new StoredObject(provider, copy);
+        return new StateObject(provider, copy);
     }
 
-    public StoredObject withOrder(Collection<String> dependencies, boolean isCreateBeforeDestroy) {
+    public StateObject withOrder(Collection<String> dependencies, boolean isCreateBeforeDestroy) {
         JsonObject copy = copy();
         JsonArray sorted = new JsonArray();
         dependencies.stream().sorted().forEach(sorted::add);
@@ -79,17 +79,17 @@ public record StoredObject(ProviderAddress provider, JsonObject json) {
         if (isCreateBeforeDestroy) {
             copy.addProperty(CREATE_FIRST, true);
         }
-        return new StoredObject(provider, copy);
+        return new StateObject(provider, copy);
     }
 
-    public StoredObject withProvider(ProviderAddress other) {
-        return new StoredObject(other, json);
+    public StateObject withProvider(ProviderAddress other) {
+        return new StateObject(other, json);
     }
 
-    public StoredObject tainted() {
+    public StateObject tainted() {
         JsonObject copy = copy();
         copy.addProperty("status", "tainted");
-        return new StoredObject(provider, copy);
+        return new StateObject(provider, copy);
     }
 
     private JsonObject copy() {

@@ -15,10 +15,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Expands `count` and `for_each`.
-final class Instances {
+final class InstanceKeys {
     private static final int COUNT_MAX = 100_000;
 
-    private Instances() {}
+    private InstanceKeys() {}
 
     /// Returns the symbols of each instance, in the order of the keys.
     static Map<InstanceKey, Map<String, Value>> of(

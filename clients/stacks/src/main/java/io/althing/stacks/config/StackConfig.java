@@ -15,7 +15,7 @@ import java.util.Optional;
 /// @param versions the version constraints of providers, by normalized source
 /// @param fingerprint differs when any of the files does
 /// @param backendAddress of a `backend "http"` block, if it is written there
-public record Configuration(
+public record StackConfig(
         Path folder,
         ModuleConfig root,
         Map<ProviderAddress, Body> providers,
@@ -23,7 +23,7 @@ public record Configuration(
         String fingerprint,
         Optional<Attribute> backendAddress) {
     /// Reads the folder and the local modules that it calls. What has errors is left out.
-    public static Configuration load(Path folder, Diagnostics diagnostics) {
+    public static StackConfig load(Path folder, Diagnostics diagnostics) {
         return new ConfigLoader(folder, diagnostics).load();
     }
 

@@ -14,12 +14,12 @@ import java.util.TreeSet;
 /// @param unknownCreations creations that began and have no recorded outcome
 /// @param hasJournal whether an apply was interrupted, or left unknown creations
 /// @param fingerprint differs after each write of the state or the journal
-public record RecoveredState(
+public record JournaledState(
         StateFile state, SortedSet<ResourceAddress> unknownCreations, boolean hasJournal, String fingerprint) {
-    public static RecoveredState of(StackBackend.Contents contents) {
+    public static JournaledState of(StackBackend.Contents contents) {
         byte[] bytes = contents.state();
         StateFile stored = bytes.length == 0 ? StateFile.empty() : StateFile.parse(bytes);
-        SortedMap<ObjectAddress, StoredObject> objects = new TreeMap<>(stored.objects());
+        SortedMap<ObjectAddress, StateObject> objects = new TreeMap<>(stored.objects());
         SortedSet<ResourceAddress> unknown = new TreeSet<>();
         MessageDigest digest = sha256();
         digest.update(bytes);
@@ -32,7 +32,7 @@ public record RecoveredState(
                 entry.change(objects);
             }
         }
-        return new RecoveredState(
+        return new JournaledState(
                 new StateFile(stored.lineage(), stored.serial(), stored.outputs(), objects),
                 unknown,
                 !contents.journal().isEmpty(),
