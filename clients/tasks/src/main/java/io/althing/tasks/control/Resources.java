@@ -1,0 +1,92 @@
+package io.althing.tasks.control;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Arithmetic on amounts of resources, such as `CPU=2`.
+public final class Resources {
+    public static final String CPU = "CPU";
+    private static final double ROUNDING = 1e-6;
+
+    private Resources() {}
+
+    public static boolean fit(Map<String, Double> wanted, Map<String, Double> free) {
+        for (Map.Entry<String, Double> entry : wanted.entrySet()) {
+            if (entry.getValue() > free.getOrDefault(entry.getKey(), 0.0) + ROUNDING) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    public static void subtract(Map<String, Double> free, Map<String, Double> used) {
+        used.forEach((name, amount) -> free.merge(name, -amount, Double::sum));
+    }
+
+    /// Reads `CPU=4,disk=1`. The machine's processors are the default for `CPU`.
+    public static Map<String, Double> parse(String text) {
+        Map<String, Double> resources = new TreeMap<>();
+        resources.put(CPU, (double) Runtime.getRuntime().availableProcessors());
+        for (String pair : text.isBlank() ? new String[0] : text.split(",", -1)) {
+            String[] parts = pair.split("=", -1);
+            if (parts.length != 2 || !parts[1].strip().matches("[0-9]+(\\.[0-9]+)?")) {
+                throw new IllegalArgumentException("Write resources like CPU=4,disk=1 instead of " + text + ".");
+            }
+            resources.put(parts[0].strip(), Double.valueOf(parts[1]));
+        }
+        return resources;
+    }
+
+    /// What actors and bundles leave of a node, or with a `group` what actors leave of its bundle.
+    public static Map<String, Double> unreserved(ControlView view, ControlView.Node node, String group, int bundle) {
+        Map<String, Double> free = new HashMap<>(group.isEmpty() ? node.resources() : Map.of());
+        for (ControlView.Group each : view.groups()) {
+            for (int i = 0; i < each.nodes().size(); i++) {
+                if (group.isEmpty() && each.nodes().get(i).equals(node.id())) {
+                    subtract(free, each.spec().bundles().get(i));
+                } else if (each.spec().id().equals(group) && i == bundle) {
+                    free.putAll(each.spec().bundles().get(i));
+                }
+            }
+        }
+        for (ControlView.Actor actor : view.actors()) {
+            ControlView.Demand demand = actor.spec().demand();
+            if (actor.node().equals(node.id())
+                    && demand.group().equals(group)
+                    && (group.isEmpty() || actor.bundle() == bundle)) {
+                subtract(free, demand.resources());
+            }
+        }
+        return free;
+    }
+
+    /// The bundles on a node that a demand may use. Without a group that is -1, the node itself.
+    public static List<Integer> bundles(ControlView view, ControlView.Node node, ControlView.Demand demand) {
+        if (demand.group().isEmpty()) {
+            return List.of(-1);
+        }
+        List<String> nodes =
+                view.group(demand.group()).map(ControlView.Group::nodes).orElse(List.of());
+        List<Integer> bundles = new ArrayList<>();
+        for (int i = 0; i < nodes.size(); i++) {
+            if (nodes.get(i).equals(node.id()) && (demand.bundle() < 0 || demand.bundle() == i)) {
+                bundles.add(i);
+            }
+        }
+        return bundles;
+    }
+
+    /// A bundle of the node where a demand fits beside the actors.
+    public static Optional<Integer> place(ControlView view, ControlView.Node node, ControlView.Demand demand) {
+        for (int bundle : bundles(view, node, demand)) {
+            if (fit(demand.resources(), unreserved(view, node, demand.group(), bundle))) {
+                return Optional.of(bundle);
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,162 @@
+package io.althing.tasks.node;
+
+import io.althing.tasks.control.ControlStore;
+import io.althing.tasks.control.ControlView;
+import io.althing.tasks.wire.Codec;
+import io.althing.tasks.wire.Endpoint;
+import io.althing.tasks.wire.Log;
+import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Threads;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the incarnations that the control store has placed on this node, and no others. It reports
+/// the end of one only after its process has ended. The lock of the node's endpoint guards it.
+final class ActorHost {
+    private static final class Hosted {
+        final ControlView.Actor actor;
+        WorkerPool.@Nullable Claim claim;
+        WorkerPool.@Nullable Worker worker;
+        String finalReason = "";
+        boolean stopped;
+
+        Hosted(ControlView.Actor actor) {
+            this.actor = actor;
+        }
+    }
+
+    private final Endpoint endpoint;
+    private final String node;
+    private final WorkerPool pool;
+    private final ControlStore store;
+    private final ExecutorService background;
+    private final Map<String, Hosted> hosted = new HashMap<>();
+
+    ActorHost(Endpoint endpoint, String node, WorkerPool pool, ControlStore store, ExecutorService background) {
+        this.endpoint = endpoint;
+        this.node = node;
+        this.pool = pool;
+        this.store = store;
+        this.background = background;
+        endpoint.on(Message.Restart.class, (from, restart) -> {
+            Hosted one = hosted.get(restart.actor());
+            if (one != null && one.actor.incarnation() == restart.incarnation()) {
+                stop(one, "");
+            }
+            from.reply().accept(new Message.Done());
+        });
+        endpoint.on(
+                Message.ExitActor.class,
+                (from, exit) -> stopAll(
+                        one -> one.worker != null && one.worker.address.equals(from.address()),
+                        "it called Ray.exitActor()"));
+        endpoint.onLoss((peer, loss) -> stopAll(
+                one -> !one.actor.spec().detached() && one.actor.spec().owner().equals(peer),
+                "the process that created it, " + peer + ", is gone; a detached actor would outlive it"));
+    }
+
+    void update(ControlView view) {
+        Map<String, ControlView.Actor> placed = new HashMap<>();
+        view.actors().stream()
+                .filter(actor -> actor.node().equals(node) && actor.phase() != ControlView.Phase.DEAD)
+                .forEach(actor -> placed.put(actor.spec().id(), actor));
+        for (Hosted one : List.copyOf(hosted.values())) {
+            ControlView.Actor current = placed.get(one.actor.spec().id());
+            if (current == null || current.incarnation() != one.actor.incarnation()) {
+                hosted.remove(one.actor.spec().id());
+                stop(one, "");
+            }
+        }
+        placed.forEach((id, actor) -> view.job(actor.spec().job()).ifPresent(job -> {
+            if (!hosted.containsKey(id)) {
+                Hosted one = new Hosted(actor);
+                hosted.put(id, one);
+                if (!actor.spec().detached()) {
+                    endpoint.watch(actor.spec().owner());
+                }
+                untilStored(() -> claim(one, job, store.creation(id)));
+            }
+        }));
+    }
+
+    private void claim(Hosted one, ControlView.Job job, byte[] bytes) {
+        synchronized (endpoint) {
+            if (one.stopped || bytes.length == 0 || endpoint.isClosed()) {
+                return;
+            }
+            try {
+                Message.Creation creation = Codec.decode(Message.Creation.class, bytes);
+                one.claim = new WorkerPool.Claim(
+                        job,
+                        creation.jvmOptions(),
+                        true,
+                        worker -> construct(one, creation, worker),
+                        reason -> stop(one, reason));
+                pool.claim(one.claim);
+            } catch (RuntimeException e) {
+                stop(one, "its node cannot read how to construct it: " + e);
+            }
+        }
+    }
+
+    private void construct(Hosted one, Message.Creation creation, WorkerPool.Worker worker) {
+        one.worker = worker;
+        worker.onEnd = reason -> report(one, reason);
+        endpoint.ask(worker.address, new Message.Construct(one.actor, creation)).thenAccept(answer -> {
+            if (answer instanceof Message.Done) {
+                untilStored(() -> store.actorStarted(one.actor.spec().id(), one.actor.incarnation(), worker.address));
+            } else if (answer instanceof Message.Refused refused && refused.badArgument()) {
+                stop(one, refused.reason());
+            }
+        });
+    }
+
+    private void stopAll(Predicate<Hosted> which, String finalReason) {
+        hosted.values().stream().filter(which).toList().forEach(one -> stop(one, finalReason));
+    }
+
+    /// With an empty `finalReason` the actor may restart.
+    private void stop(Hosted one, String finalReason) {
+        if (one.stopped) {
+            return;
+        }
+        one.stopped = true;
+        one.finalReason = finalReason;
+        if (one.worker != null) {
+            one.worker.kill();
+            return;
+        } else if (one.claim != null) {
+            pool.withdraw(one.claim);
+        }
+        report(one, "it was killed before it had started");
+    }
+
+    private void report(Hosted one, String reason) {
+        one.stopped = true;
+        if (one.equals(hosted.get(one.actor.spec().id()))) {
+            boolean restart = one.finalReason.isEmpty();
+            String text = restart ? reason : one.finalReason;
+            untilStored(() -> store.actorStopped(one.actor.spec().id(), one.actor.incarnation(), restart, text));
+        }
+    }
+
+    private void untilStored(Runnable request) {
+        background.execute(() -> {
+            for (int tries = 0; !endpoint.isClosed(); tries++) {
+                try {
+                    request.run();
+                    return;
+                } catch (RuntimeException e) {
+                    if (tries == 0) {
+                        Log.warn("The control store did not take the state of an actor. The node tries again: " + e);
+                    }
+                    Threads.pause();
+                }
+            }
+        });
+    }
+}

@@ -1,0 +1,149 @@
+package io.althing.tasks.node;
+
+import io.althing.tasks.control.ControlStore;
+import io.althing.tasks.control.ControlView;
+import io.althing.tasks.wire.Endpoint;
+import io.althing.tasks.wire.Log;
+import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Threads;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// One machine's offer of workers. It runs in a process of its own, or in a driver without a cluster.
+public final class Node implements AutoCloseable {
+    private static final long SILENCE_MILLIS = 10_000;
+
+    /// What the operator chose.
+    ///
+    /// @param memoryBytes the shared memory for objects, or 0 for 30% of what is free
+    /// @param standalone whether the node serves one driver, in whose process it runs
+    public record Options(
+            String name,
+            String host,
+            Map<String, Double> resources,
+            long memoryBytes,
+            Path spillDirectory,
+            boolean standalone) {}
+
+    private final ControlStore store;
+    private final Endpoint endpoint;
+    private final ControlView.Node entry;
+    private final ObjectFiles files;
+    private final WorkerPool pool;
+    private final Leases leases;
+    private final ActorHost actors;
+    private final ExecutorService background = Threads.pool("control", 16);
+    private final List<Endpoint.Sender> watchers = new ArrayList<>();
+    private ControlView view = new ControlView(-1, List.of(), List.of(), List.of(), List.of());
+
+    /// Starts the node and registers it. The caller closes `store` after the node.
+    public Node(ControlStore store, Launcher launcher, Options options) throws IOException {
+        this.store = store;
+        String secret = store.secret();
+        endpoint = new Endpoint(options.host(), secret, options.standalone() ? 0 : SILENCE_MILLIS);
+        files = new ObjectFiles(endpoint, options.memoryBytes(), options.spillDirectory());
+        ControlView.Node node = new ControlView.Node(
+                Endpoint.randomHex(28),
+                options.name(),
+                endpoint.address(),
+                files.memory.toString(),
+                options.resources());
+        entry = node;
+        String disk = files.disk.toString();
+        pool = new WorkerPool(
+                endpoint,
+                launcher,
+                (token, job) -> new Message.Setup(token, node, disk, secret, job, options.standalone()));
+        leases = new Leases(endpoint, entry, pool);
+        actors = new ActorHost(endpoint, entry.id(), pool, store, background);
+        endpoint.on(
+                Message.AskSession.class,
+                (from, ask) -> from.reply().accept(new Message.SessionLeft(store.sessionLeftMillis())));
+        endpoint.on(Message.Control.class, (from, control) -> control(from, control.request()));
+        endpoint.start();
+        try {
+            store.registerNode(entry);
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+        Threads.daemon("node-view", this::follow).start();
+    }
+
+    /// The node as the control store knows it.
+    public ControlView.Node entry() {
+        return entry;
+    }
+
+    /// Starts a worker before the first call needs it.
+    public void prestart(ControlView.Job job) throws IOException {
+        update(store.view(0, 0));
+        synchronized (endpoint) {
+            pool.start(job, List.of());
+        }
+    }
+
+    /// Kills the workers, waits for their end, and deletes the objects.
+    @Override
+    public void close() {
+        CompletableFuture<Void> ended;
+        synchronized (endpoint) {
+            endpoint.close();
+            ended = pool.killAll();
+        }
+        background.shutdownNow();
+        try {
+            ended.get(10, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            Log.warn("A worker has not ended within 10 s after it was killed.");
+        }
+        files.close();
+    }
+
+    private void control(Endpoint.Sender from, Message request) {
+        if (!(request instanceof Message.ReadView read) || read.waitMillis() == 0) {
+            background.execute(() -> from.reply().accept(ControlRequests.execute(store, request)));
+        } else if (view.revision() > read.afterRevision()) {
+            from.reply().accept(new Message.Viewed(view));
+        } else {
+            watchers.add(from);
+        }
+    }
+
+    private void follow() {
+        long revision = -1;
+        while (!endpoint.isClosed()) {
+            try {
+                ControlView next = store.view(revision, 1000);
+                revision = next.revision();
+                update(next);
+            } catch (RuntimeException e) {
+                // The node works on while the store is unreachable, until its session ends.
+                Threads.pause();
+            }
+        }
+    }
+
+    private void update(ControlView next) {
+        synchronized (endpoint) {
+            if (next.revision() > view.revision() && !endpoint.isClosed()) {
+                view = next;
+                pool.update(next);
+                actors.update(next);
+                leases.update(next);
+                watchers.forEach(watcher -> watcher.reply().accept(new Message.Viewed(next)));
+                watchers.clear();
+            }
+        }
+    }
+}

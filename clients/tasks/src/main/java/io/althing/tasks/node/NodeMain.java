@@ -1,0 +1,88 @@
+package io.althing.tasks.node;
+
+import io.althing.tasks.control.ControlStore;
+import io.althing.tasks.control.Resources;
+import io.althing.tasks.wire.Log;
+import io.althing.tasks.wire.Threads;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+
+/// The process of a node in a cluster. It prints `ready ADDRESS`, and exits with 3 when its session
+/// has ended, so that its supervisor starts a new one.
+public final class NodeMain {
+    private static final List<String> FLAGS = List.of(
+            "--address",
+            "--name",
+            "--host",
+            "--resources",
+            "--memory-bytes",
+            "--spill-directory",
+            "--until-stdin-closes");
+
+    private NodeMain() {}
+
+    /// Opens a session with the cluster at `address`.
+    public static ControlStore connect(String address) {
+        return ServiceLoader.load(ControlStore.Connector.class, NodeMain.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("The class path has no connector for a cluster. "
+                        + "Keep META-INF/services of althing-tasks when you merge jars."))
+                .connect(address);
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        Map<String, String> flags = new HashMap<>();
+        for (int i = 0; i + 1 < arguments.length; i += 2) {
+            flags.put(arguments[i], arguments[i + 1]);
+        }
+        String address = flags.get("--address");
+        if (address == null || arguments.length % 2 != 0 || !FLAGS.containsAll(flags.keySet())) {
+            System.err.println("A node needs --address. Its flags each take one value: " + FLAGS);
+            System.exit(2);
+            return;
+        }
+        String host = flags.getOrDefault("--host", "127.0.0.1");
+        Node.Options options = new Node.Options(
+                flags.getOrDefault("--name", host),
+                host,
+                Resources.parse(flags.getOrDefault("--resources", "")),
+                Long.parseLong(flags.getOrDefault("--memory-bytes", "0")),
+                Path.of(flags.getOrDefault("--spill-directory", System.getProperty("java.io.tmpdir"))),
+                false);
+        ControlStore store = connect(address);
+        Node node = new Node(
+                store, new ProcessLauncher(ProcessLauncher.entries(System.getProperty("java.class.path"))), options);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            node.close();
+            store.close();
+        }));
+        if (Boolean.parseBoolean(flags.get("--until-stdin-closes"))) {
+            Threads.daemon("input", () -> {
+                        awaitEnd(System.in);
+                        System.exit(0);
+                    })
+                    .start();
+        }
+        System.out.println("ready " + node.entry().address());
+        while (store.sessionLeftMillis() >= 0) {
+            Threads.pause();
+        }
+        System.err.println("The node's session with the cluster has ended, so it stops its workers.");
+        System.exit(3);
+    }
+
+    /// Returns when the process that writes to `input` has closed it or died.
+    public static void awaitEnd(InputStream input) {
+        try {
+            input.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            Log.warn("The standard input failed, which counts as its end: " + e);
+        }
+    }
+}

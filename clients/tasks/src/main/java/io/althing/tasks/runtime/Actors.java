@@ -1,0 +1,182 @@
+package io.althing.tasks.runtime;
+
+import io.althing.tasks.control.ControlView;
+import io.althing.tasks.serial.Functions;
+import io.althing.tasks.wire.Codec;
+import io.althing.tasks.wire.Endpoint;
+import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Value;
+import io.ray.api.ActorHandle;
+import io.ray.api.ObjectRef;
+import io.ray.api.concurrencygroup.ConcurrencyGroup;
+import io.ray.api.exception.RayException;
+import io.ray.api.function.RayFunc;
+import io.ray.api.function.RayFuncR;
+import io.ray.api.id.JobId;
+import io.ray.api.options.ActorCreationOptions;
+import io.ray.api.options.ActorLifetime;
+import io.ray.api.parallelactor.ParallelActorContext;
+import io.ray.api.parallelactor.ParallelActorHandle;
+import io.ray.api.parallelactor.ParallelActorInstance;
+import java.io.Serializable;
+import java.lang.ref.Reference;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Creates, finds, calls and kills actors.
+final class Actors implements ParallelActorContext {
+    /// Larger arguments of a constructor become objects, and stay out of the control store.
+    private static final int ARGUMENT_BYTES_MAX = 8 << 10;
+
+    /// A concurrency group that a program has built.
+    record BuiltGroup(Message.Lane lane) implements ConcurrencyGroup {}
+
+    private record Parallel<A>(Handle<A> handle, int parallelism) implements ParallelActorHandle<A>, Serializable {
+        @Override
+        public ParallelActorInstance<A> getInstance(int index) {
+            return new ParallelActorInstance<>(this, Objects.checkIndex(index, parallelism));
+        }
+
+        @Override
+        public int getParallelism() {
+            return parallelism;
+        }
+
+        @Override
+        public ActorHandle<?> getHandle() {
+            return handle;
+        }
+    }
+
+    static <T> Handle<T> create(
+            RayFunc factory, @Nullable Object[] arguments, ActorCreationOptions options, int instances) {
+        Core core = Core.current();
+        if (options.isAsync) {
+            throw AlthingRuntime.unsupported("setAsync, which is for Python", "Use setMaxConcurrency");
+        }
+        Functions.Named function = Functions.name(factory);
+        ControlView.ActorSpec spec = spec(core, function, options);
+        List<Ref<?>> held = new ArrayList<>();
+        List<Message.Argument> encoded = new ArrayList<>();
+        for (PendingCall.Parameter parameter : core.calls.parameters(function, arguments, ARGUMENT_BYTES_MAX, held)) {
+            encoded.add(
+                    new Message.Argument(parameter.slot() == null ? null : parameter.slot().key, parameter.value()));
+        }
+        List<Message.Lane> lanes = new ArrayList<>();
+        for (ConcurrencyGroup group :
+                Objects.requireNonNullElse(options.concurrencyGroups, List.<ConcurrencyGroup>of())) {
+            lanes.add(((BuiltGroup) group).lane());
+        }
+        // The anchor's value holds the arguments, which each restart needs.
+        Value value = Value.inline(
+                Value.Format.BYTES,
+                new byte[0],
+                held.stream().map(ref -> ref.slot.key).toList());
+        Ref<?> anchor = core.data.own(new ObjectData.Encoded(value, held), function.callSite());
+        Message.Creation creation = new Message.Creation(
+                new Message.Call(anchor.slot.key.number(), function.id(), encoded, 0, ""),
+                function.callSite(),
+                Math.max(1, options.maxConcurrency),
+                instances,
+                lanes,
+                Objects.requireNonNullElse(options.jvmOptions, List.of()));
+        core.directory.request(new Message.CreateActor(spec, Codec.encode(creation)));
+        core.directory.follow();
+        boolean counted = spec.name().isEmpty() && !spec.detached();
+        synchronized (core.endpoint) {
+            if (counted) {
+                anchor.slot.onFree = () -> core.directory.requestLater(
+                        new Message.StopActor(spec.id(), "no handle refers to it any more"));
+            } else if (!held.isEmpty()) {
+                core.objects.counter.acquire(anchor.slot.key);
+            }
+            Reference.reachabilityFence(anchor);
+        }
+        return new Handle<>(spec, counted ? anchor : null);
+    }
+
+    private static ControlView.ActorSpec spec(Core core, Functions.Named function, ActorCreationOptions options) {
+        ActorLifetime lifetime = options.lifetime != null
+                ? options.lifetime
+                : ActorLifetime.valueOf(
+                        core.settings.text("ray.job.default-actor-lifetime").toUpperCase(Locale.ROOT));
+        // Ray's ids end with that of their job.
+        String id = Endpoint.randomHex(12)
+                + HexFormat.of().formatHex(JobId.fromInt(core.job.id()).getBytes());
+        return new ControlView.ActorSpec(
+                id,
+                core.job.id(),
+                AlthingRuntime.namespace(options.namespace),
+                Objects.requireNonNullElse(options.name, ""),
+                function.className(),
+                lifetime == ActorLifetime.DETACHED,
+                core.endpoint.address(),
+                core.node == null ? "" : core.node.id(),
+                Group.demand(core, options.resources, options.group, options.bundleIndex),
+                options.maxRestarts,
+                options.maxTaskRetries,
+                options.maxPendingCalls);
+    }
+
+    static Ref<Object> call(Handle<?> actor, RayFunc method, @Nullable Object[] arguments, String name, String lane) {
+        Core core = Core.current();
+        // After this, an actor that the directory lacks has ended.
+        if (core.directory.actor(actor.id) == null) {
+            core.directory.refresh();
+        }
+        return core.calls.submit(method, arguments, name, null, actor, lane);
+    }
+
+    static Optional<Handle<?>> find(String name, String namespace) {
+        return Core.current().directory.refresh().actors().stream()
+                .filter(actor -> actor.phase() != ControlView.Phase.DEAD
+                        && !name.isEmpty()
+                        && actor.spec().name().equals(name)
+                        && actor.spec().namespace().equals(namespace))
+                .findFirst()
+                .map(actor -> new Handle<>(actor.spec(), null));
+    }
+
+    static void kill(Handle<?> handle, boolean noRestart) {
+        Core core = Core.current();
+        if (noRestart) {
+            core.directory.request(new Message.StopActor(handle.id, "it was killed at " + Functions.callSite()));
+        }
+        ControlView view = core.directory.refresh();
+        ControlView.Actor actor = view.actor(handle.id).orElse(null);
+        for (ControlView.Node node : view.nodes()) {
+            // Only the node knows when the process has ended, so only it may cause a restart.
+            if (actor != null && !noRestart && actor.node().equals(node.id())) {
+                if (core.ask(node.address(), new Message.Restart(handle.id, actor.incarnation()))
+                        instanceof Message.Refused refused) {
+                    throw new RayException("The actor could not be killed: " + refused.reason() + ".");
+                }
+                synchronized (core.endpoint) {
+                    core.calls.channel(handle.id).killed(actor.incarnation());
+                }
+            }
+        }
+    }
+
+    @Override
+    public <A> ParallelActorHandle<A> createParallelActorExecutor(int parallelism, RayFuncR<A> factory) {
+        List<ConcurrencyGroup> groups = new ArrayList<>();
+        for (int i = 0; i < parallelism; i++) {
+            groups.add(new BuiltGroup(new Message.Lane(Integer.toString(i), 1, List.of())));
+        }
+        ActorCreationOptions options =
+                new ActorCreationOptions.Builder().setConcurrencyGroups(groups).build();
+        return new Parallel<>(create(factory, new Object[0], options, parallelism), parallelism);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // Ray's API types the reference by the method's result.
+    public <A, R> ObjectRef<R> submitTask(ParallelActorHandle<A> actor, int index, RayFunc method, Object[] arguments) {
+        return (ObjectRef<R>) call((Handle<?>) actor.getHandle(), method, arguments, "", Integer.toString(index));
+    }
+}

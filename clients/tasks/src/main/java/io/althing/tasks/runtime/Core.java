@@ -1,0 +1,133 @@
+package io.althing.tasks.runtime;
+
+import io.althing.tasks.control.ControlStore;
+import io.althing.tasks.control.ControlView;
+import io.althing.tasks.control.Settings;
+import io.althing.tasks.node.ProcessLauncher;
+import io.althing.tasks.serial.AllowList;
+import io.althing.tasks.serial.Functions;
+import io.althing.tasks.serial.Values;
+import io.althing.tasks.wire.Endpoint;
+import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Threads;
+import io.ray.api.exception.RayException;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import org.jspecify.annotations.Nullable;
+
+/// The parts of one driver or worker. The lock of its endpoint guards the state of all of them.
+public final class Core {
+    /// Set in the threads of a worker that shares its JVM with the driver.
+    static final InheritableThreadLocal<@Nullable Core> OF_THREAD = new InheritableThreadLocal<>();
+
+    static volatile @Nullable Core ofProcess;
+
+    /// How a process runs: with a node of its own, with threads as workers, or in a cluster.
+    enum Mode {
+        STANDALONE,
+        THREADS,
+        CLUSTER
+    }
+
+    final Endpoint endpoint;
+    final ControlView.Job job;
+    final Settings settings;
+    final Mode mode;
+    final ControlView.@Nullable Node node;
+    final Functions functions;
+    final Values values;
+    final Directory directory;
+    final ObjectTable objects;
+    final ObjectData data;
+    final Calls calls;
+    final Monitor monitor;
+    final ExecutorService background = Threads.pool("background", 1);
+    volatile @Nullable Worker worker;
+
+    /// `store` is null in a worker, and `node` in a driver on a machine without a node.
+    Core(
+            String host,
+            String secret,
+            ControlView.Job job,
+            Mode mode,
+            ControlView.@Nullable Node node,
+            @Nullable ControlStore store,
+            ClassLoader loader) {
+        this.job = job;
+        this.mode = mode;
+        this.node = node;
+        settings = new Settings(job.settings());
+        endpoint =
+                new Endpoint(host, secret, mode == Mode.CLUSTER ? settings.number("althing.tasks.silence-millis") : 0);
+        boolean isWorkerProcess = store == null && mode != Mode.THREADS;
+        AllowList allowList = new AllowList(
+                loader,
+                isWorkerProcess ? ProcessLauncher.withJars(job.codePath()) : List.of(),
+                settings.text("althing.tasks.allowed-classes"));
+        functions = new Functions(allowList);
+        values = new Values(allowList);
+        directory = new Directory(this, store);
+        objects = new ObjectTable(this);
+        data = new ObjectData(this);
+        calls = new Calls(this);
+        monitor = new Monitor(this);
+    }
+
+    /// The driver or worker that runs the calling thread.
+    public static Core current() {
+        Core core = OF_THREAD.get();
+        if (core == null) {
+            core = ofProcess;
+        }
+        if (core == null) {
+            throw new IllegalStateException("The runtime does not run. Call Ray.init() first.");
+        }
+        return core;
+    }
+
+    /// The actor that this worker runs.
+    public ControlView.Actor requireActor() {
+        Worker current = worker;
+        ControlView.Actor actor = current == null ? null : current.actor;
+        if (actor == null) {
+            throw new IllegalStateException("Only the code of an actor can call this method.");
+        }
+        return actor;
+    }
+
+    /// The number of objects that this process owns.
+    public int ownedObjects() {
+        synchronized (endpoint) {
+            return objects.owned.size();
+        }
+    }
+
+    String nodeAddress() {
+        return node == null ? "" : node.address();
+    }
+
+    /// Asks another process and waits for the answer. The caller must not hold the lock.
+    Message ask(String peer, Message question) {
+        try {
+            return endpoint.ask(peer, question).get();
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static RayException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new RayException("The thread was interrupted while it waited.", cause);
+    }
+
+    void close() {
+        synchronized (endpoint) {
+            endpoint.close();
+            objects.close();
+        }
+        background.shutdownNow();
+    }
+}

@@ -1,0 +1,44 @@
+package io.althing.tasks.runtime;
+
+import io.althing.tasks.control.ControlView;
+import io.ray.api.ActorHandle;
+import io.ray.api.id.ActorId;
+import java.io.Serializable;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/// Refers to an actor. It is serialised with its anchor, an object that lives as long as any handle
+/// does. Named and detached actors have none.
+final class Handle<A> implements ActorHandle<A>, Serializable {
+    final String id;
+    final int maxTaskRetries;
+    final int maxPendingCalls;
+    final @Nullable Ref<?> anchor;
+
+    Handle(ControlView.ActorSpec spec, @Nullable Ref<?> anchor) {
+        id = spec.id();
+        maxTaskRetries = spec.maxTaskRetries();
+        maxPendingCalls = spec.maxPendingCalls();
+        this.anchor = anchor;
+    }
+
+    @Override
+    public ActorId getId() {
+        return ActorId.fromBytes(HexFormat.of().parseHex(id));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Handle<?> handle && id.equals(handle.id);
+    }
+
+    @Override
+    public int hashCode() {
+        return id.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "ActorHandle(" + id + ")";
+    }
+}

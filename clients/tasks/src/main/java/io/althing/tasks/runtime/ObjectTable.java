@@ -1,0 +1,240 @@
+package io.althing.tasks.runtime;
+
+import static java.util.Objects.requireNonNull;
+
+import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.ownership.ReferenceCounter;
+import io.althing.tasks.wire.Endpoint;
+import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Value;
+import io.ray.api.ObjectRef;
+import io.ray.api.exception.RayException;
+import java.lang.ref.Cleaner;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The objects that a process owns, and its references to those of others. Methods need the lock
+/// unless they say otherwise.
+final class ObjectTable implements ReferenceCounter.Effects {
+    private static final Cleaner CLEANER = Cleaner.create();
+
+    final ReferenceCounter counter;
+    final Map<ObjectKey, Slot> owned = new LinkedHashMap<>();
+    long ownedBytes;
+    private final Core core;
+    private final Endpoint endpoint;
+    private long lastNumber;
+
+    ObjectTable(Core core) {
+        this.core = core;
+        endpoint = core.endpoint;
+        counter = new ReferenceCounter(endpoint.address(), this);
+        endpoint.on(Message.Count.class, (from, count) -> counter.receive(from.address(), count.notice(), count.key()));
+        endpoint.on(Message.Locate.class, this::locate);
+        endpoint.on(Message.Discard.class, (from, discard) -> discard(discard.key()));
+        endpoint.on(Message.Collect.class, (from, collect) -> core.background.execute(System::gc));
+        endpoint.onLoss((peer, loss) -> counter.processDied(peer));
+    }
+
+    /// A new object without a value.
+    <T> Ref<T> create(String callSite) {
+        if (endpoint.isClosed()) {
+            throw new RayException("The runtime has been shut down.");
+        }
+        Slot slot = new Slot(new ObjectKey(endpoint.address(), ++lastNumber));
+        slot.callSite = callSite;
+        owned.put(slot.key, slot);
+        return refer(slot);
+    }
+
+    /// A reference to an object whose key has arrived. Takes the lock.
+    <T> Ref<T> borrow(ObjectKey key) {
+        synchronized (endpoint) {
+            Slot slot = owned.get(key);
+            if (slot == null) {
+                slot = new Slot(key);
+                slot.value = key.owner().equals(endpoint.address()) ? freed(key) : null;
+            }
+            return refer(slot);
+        }
+    }
+
+    /// The same reference as one of this process. Takes the lock if it is from another one.
+    Ref<?> local(ObjectRef<?> reference) {
+        Ref<?> ref = (Ref<?>) reference;
+        return ref.core.equals(core) ? ref : borrow(ref.slot.key);
+    }
+
+    /// Gives an object of this process its value, and holds the references inside that.
+    void set(Slot slot, Value value) {
+        for (ObjectKey key : value.nested()) {
+            counter.acquire(key);
+        }
+        ownedBytes += value.sizeBytes();
+        if (owned.containsKey(slot.key) && slot.value == null) {
+            fill(slot, value);
+        } else {
+            drop(value);
+        }
+    }
+
+    /// Runs `waiter` once the slot has a value, which it does not have yet.
+    void await(Slot slot, Runnable waiter) {
+        if (slot.waiters.isEmpty()) {
+            slot.waiters = new ArrayList<>(1);
+        }
+        slot.waiters.add(waiter);
+        if (!slot.key.owner().equals(endpoint.address())) {
+            askOwner(slot, "");
+        }
+    }
+
+    /// Forgets a value whose file could not be read, and gets another one or an error.
+    void lost(Slot slot, String file) {
+        Value value = slot.value;
+        if (value == null || file.isEmpty() || !value.file().equals(file)) {
+            return;
+        }
+        slot.value = null;
+        if (!slot.key.owner().equals(endpoint.address())) {
+            askOwner(slot, file);
+            return;
+        }
+        drop(value);
+        if (slot.call == null || !core.calls.reconstruct(slot.call)) {
+            set(
+                    slot,
+                    Failure.of(
+                            Failure.Kind.LOST,
+                            "The object " + slot.key + " from " + slot.callSite + " was lost with the node "
+                                    + value.node()
+                                    + ". Only results of tasks are computed again, within althing.tasks.max-reconstructions "
+                                    + "and althing.tasks.lineage-bytes."));
+        }
+    }
+
+    /// Deletes a value although references to it remain.
+    void discard(ObjectKey key) {
+        Slot slot = owned.get(key);
+        if (slot != null) {
+            clear(slot);
+            set(slot, Failure.of(Failure.Kind.LOST, "The object " + key + " was deleted by a call of free."));
+        } else if (!key.owner().equals(endpoint.address())) {
+            endpoint.send(key.owner(), new Message.Discard(key));
+        }
+    }
+
+    @Override
+    public void send(String process, ReferenceCounter.Notice notice, ObjectKey key) {
+        endpoint.sendLater(process, new Message.Count(notice, key));
+    }
+
+    @Override
+    public void free(ObjectKey key) {
+        Slot slot = owned.remove(key);
+        if (slot != null) {
+            clear(slot);
+            if (!slot.waiters.isEmpty()) {
+                fill(slot, freed(key));
+            }
+            if (slot.onFree != null) {
+                slot.onFree.run();
+            }
+        }
+    }
+
+    /// Ends all waiting.
+    void close() {
+        Value failure = Failure.of(Failure.Kind.RUNTIME, "The runtime was shut down before the object existed.");
+        for (Slot slot : List.copyOf(owned.values())) {
+            if (slot.value == null) {
+                fill(slot, failure);
+            }
+        }
+    }
+
+    private <T> Ref<T> refer(Slot slot) {
+        ObjectKey key = slot.key;
+        counter.acquire(key);
+        Ref<T> ref = new Ref<>(core, slot);
+        CLEANER.register(ref, () -> {
+            synchronized (endpoint) {
+                counter.release(key);
+            }
+        });
+        return ref;
+    }
+
+    private void clear(Slot slot) {
+        Value value = slot.value;
+        slot.value = null;
+        if (value != null) {
+            drop(value);
+        }
+        if (slot.call != null) {
+            core.calls.forgetLineage(slot.call);
+        }
+    }
+
+    private void drop(Value value) {
+        ownedBytes -= value.sizeBytes();
+        if (value.isStored()) {
+            endpoint.sendLater(value.node(), new Message.Delete(value.file()));
+        }
+        for (ObjectKey key : value.nested()) {
+            counter.release(key);
+        }
+    }
+
+    private void fill(Slot slot, Value value) {
+        slot.value = value;
+        List<Runnable> waiters = slot.waiters;
+        slot.waiters = List.of();
+        for (Runnable waiter : waiters) {
+            waiter.run();
+        }
+    }
+
+    private void askOwner(Slot slot, String lostFile) {
+        if (slot.asked) {
+            return;
+        }
+        slot.asked = true;
+        endpoint.ask(slot.key.owner(), new Message.Locate(slot.key, lostFile)).thenAccept(answer -> {
+            slot.asked = false;
+            fill(
+                    slot,
+                    answer instanceof Message.Located located
+                            ? located.value()
+                            : Failure.of(
+                                    Failure.Kind.OWNER,
+                                    "The object " + slot.key + " is lost, because its owner " + slot.key.owner()
+                                            + " has died or is unreachable. "
+                                            + "The owner is the process that called remote() or put(): create long-lived objects in the driver."));
+        });
+    }
+
+    private void locate(Endpoint.Sender from, Message.Locate request) {
+        Slot slot = owned.get(request.key());
+        if (slot == null) {
+            from.reply().accept(new Message.Located(freed(request.key())));
+            return;
+        }
+        lost(slot, request.lostFile());
+        Runnable answer = () -> from.reply().accept(new Message.Located(requireNonNull(slot.value)));
+        if (slot.value == null) {
+            await(slot, answer);
+        } else {
+            answer.run();
+        }
+    }
+
+    private static Value freed(ObjectKey key) {
+        return Failure.of(
+                Failure.Kind.LOST,
+                "The object " + key + " was freed, because its owner lost the connection to the "
+                        + "process that held or passed on this reference.");
+    }
+}

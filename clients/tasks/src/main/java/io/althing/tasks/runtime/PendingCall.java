@@ -1,0 +1,105 @@
+package io.althing.tasks.runtime;
+
+import io.althing.tasks.control.ControlView;
+import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.serial.Functions;
+import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Value;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A call, as its caller keeps it until the result has come, and afterwards as lineage.
+final class PendingCall {
+    /// An argument: an object, or else a small value.
+    record Parameter(@Nullable Slot slot, @Nullable Value value) {}
+
+    final Slot result;
+    final Functions.Named function;
+    final List<Parameter> parameters;
+
+    /// The objects that must live for as long as this call may run.
+    final List<ObjectKey> pins = new ArrayList<>(0);
+
+    final long calledMillis = System.currentTimeMillis();
+    String name;
+    String actor = "";
+    String lane = "";
+    ControlView.@Nullable Demand demand;
+    boolean isVoid;
+    int retriesLeft;
+    int reconstructions;
+    int attempt;
+    long lineageBytes;
+    boolean warned;
+
+    @Nullable
+    Route route;
+
+    /// The worker that has the call, or empty.
+    String worker = "";
+
+    long sentMillis;
+
+    PendingCall(Slot result, Functions.Named function, List<Parameter> parameters) {
+        this.result = result;
+        this.function = function;
+        this.parameters = parameters;
+        name = function.name();
+    }
+
+    long id() {
+        return result.key.number();
+    }
+
+    /// An argument that does not exist yet.
+    @Nullable
+    Slot missingArgument() {
+        for (Parameter parameter : parameters) {
+            if (parameter.slot() != null && parameter.slot().value == null) {
+                return parameter.slot();
+            }
+        }
+        return null;
+    }
+
+    /// The error of an argument, which becomes the call's.
+    @Nullable
+    Value failedArgument() {
+        for (Parameter parameter : parameters) {
+            Value value = parameter.slot() == null ? null : parameter.slot().value;
+            if (value != null && value.isFailure()) {
+                return value;
+            }
+        }
+        return null;
+    }
+
+    /// Uses up a retry, if there is one. A negative number has no limit.
+    boolean takeRetry() {
+        if (retriesLeft == 0) {
+            return false;
+        }
+        retriesLeft -= retriesLeft > 0 ? 1 : 0;
+        attempt++;
+        return true;
+    }
+
+    Message.Call sendTo(String address, long incarnation) {
+        worker = address;
+        sentMillis = System.currentTimeMillis();
+        List<Message.Argument> arguments = new ArrayList<>(parameters.size());
+        for (Parameter parameter : parameters) {
+            Slot slot = parameter.slot();
+            arguments.add(
+                    slot == null
+                            ? new Message.Argument(null, parameter.value())
+                            : new Message.Argument(slot.key, slot.value));
+        }
+        return new Message.Call(id(), function.id(), arguments, incarnation, lane);
+    }
+
+    String describe() {
+        return name + ", called at " + function.callSite() + ",";
+    }
+}

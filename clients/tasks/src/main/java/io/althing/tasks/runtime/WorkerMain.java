@@ -1,0 +1,76 @@
+package io.althing.tasks.runtime;
+
+import io.althing.tasks.node.Launcher;
+import io.althing.tasks.node.NodeMain;
+import io.althing.tasks.node.ObjectFiles;
+import io.althing.tasks.wire.Codec;
+import io.althing.tasks.wire.Endpoint;
+import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Threads;
+import io.ray.api.Ray;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.concurrent.CompletableFuture;
+
+/// The process of a worker, which a node starts.
+public final class WorkerMain {
+    private WorkerMain() {}
+
+    public static void main(String[] arguments) throws IOException {
+        DataInputStream input = new DataInputStream(System.in);
+        Message.Setup setup = Codec.decode(Message.Setup.class, input.readNBytes(input.readInt()));
+        System.setIn(InputStream.nullInputStream());
+        ClassLoader loader = ClassLoader.getSystemClassLoader();
+        Core core = new Core(
+                Endpoint.host(setup.node().address()),
+                setup.secret(),
+                setup.job(),
+                setup.standalone() ? Core.Mode.STANDALONE : Core.Mode.CLUSTER,
+                setup.node(),
+                null,
+                loader);
+        Core.ofProcess = core;
+        AlthingRuntime.isWorker = true;
+        Ray.init();
+        new Worker(core, setup, loader, () -> {
+            core.endpoint.close();
+            // If the node has died, the input ends too, and the main thread deletes its files first.
+            Threads.daemon("exit", () -> {
+                        for (int i = 0; i < 20; i++) {
+                            Threads.pause();
+                        }
+                        Runtime.getRuntime().halt(1);
+                    })
+                    .start();
+        });
+        NodeMain.awaitEnd(input);
+        core.endpoint.close();
+        ObjectFiles.deleteDirectory(setup.node().directory());
+        ObjectFiles.deleteDirectory(setup.spillDirectory());
+        Runtime.getRuntime().halt(0);
+    }
+
+    /// Starts workers as threads of this JVM, with the classes of `loader`.
+    static Launcher inThreads(ClassLoader loader) {
+        return (setup, jvmOptions) -> {
+            Core core = new Core(
+                    Endpoint.host(setup.node().address()),
+                    setup.secret(),
+                    setup.job(),
+                    Core.Mode.THREADS,
+                    setup.node(),
+                    null,
+                    loader);
+            Worker worker = new Worker(core, setup, loader, core::close);
+            CompletableFuture<String> ended = new CompletableFuture<>();
+            return new Launcher.Launched(
+                    () -> Threads.daemon("stop", () -> {
+                                worker.close();
+                                ended.complete("its threads were stopped");
+                            })
+                            .start(),
+                    ended);
+        };
+    }
+}

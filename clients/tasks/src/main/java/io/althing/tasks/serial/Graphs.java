@@ -1,0 +1,174 @@
+package io.althing.tasks.serial;
+
+import com.esotericsoftware.kryo.Kryo;
+import com.esotericsoftware.kryo.KryoException;
+import com.esotericsoftware.kryo.Serializer;
+import com.esotericsoftware.kryo.io.Input;
+import com.esotericsoftware.kryo.io.Output;
+import com.esotericsoftware.kryo.util.DefaultClassResolver;
+import com.esotericsoftware.kryo.util.DefaultInstantiatorStrategy;
+import com.esotericsoftware.kryo.util.MapReferenceResolver;
+import java.io.Externalizable;
+import java.io.Serializable;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.LinkedList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.objenesis.strategy.StdInstantiatorStrategy;
+
+/// Serialises graphs of objects with Kryo, in one thread at a time. Kryo cannot reach the JDK's private
+/// fields without flags, so such classes go through [JavaForm].
+final class Graphs {
+    private static final Set<Class<?>> KRYO_KNOWS = Set.of(
+            Object.class,
+            String.class,
+            Integer.class,
+            Long.class,
+            Double.class,
+            Float.class,
+            Short.class,
+            Byte.class,
+            Character.class,
+            Boolean.class,
+            ArrayList.class,
+            LinkedList.class,
+            HashMap.class,
+            LinkedHashMap.class,
+            HashSet.class,
+            LinkedHashSet.class,
+            TreeMap.class,
+            TreeSet.class,
+            Optional.class,
+            OptionalInt.class,
+            OptionalLong.class,
+            OptionalDouble.class,
+            BigInteger.class,
+            BigDecimal.class,
+            Instant.class,
+            Duration.class,
+            LocalDate.class);
+    private static final Set<String> JAVA_HOOKS = Set.of("writeReplace", "readResolve", "writeObject", "readObject");
+
+    private final Kryo kryo;
+
+    Graphs(Values values) {
+        AllowList allowList = values.allowList();
+        JavaForm javaForm = new JavaForm(values);
+        DefaultClassResolver resolver = new DefaultClassResolver() {
+            @Override
+            protected Class<?> getTypeByName(String name) {
+                return allowList.value(name);
+            }
+        };
+        kryo = new Kryo(resolver, new MapReferenceResolver()) {
+            @Override
+            public Serializer<?> getDefaultSerializer(
+                    @SuppressWarnings("rawtypes") /* As Kryo declares it. */ Class type) {
+                if (ByteBuffer.class.isAssignableFrom(type)) {
+                    return new Buffers();
+                }
+                return needsJavaForm(type, allowList) ? javaForm : super.getDefaultSerializer(type);
+            }
+        };
+        kryo.setRegistrationRequired(false);
+        kryo.setOptimizedGenerics(false);
+        kryo.setClassLoader(allowList.loader());
+        kryo.setInstantiatorStrategy(new DefaultInstantiatorStrategy(new StdInstantiatorStrategy()));
+    }
+
+    byte[] write(byte tag, Object value) {
+        Output output = new Output(256, -1);
+        output.writeByte(tag);
+        try {
+            kryo.writeClassAndObject(output, value);
+        } catch (RuntimeException e) {
+            throw explained(e);
+        }
+        return output.toBytes();
+    }
+
+    Object read(byte[] bytes) {
+        try {
+            return kryo.readClassAndObject(new Input(bytes, 1, bytes.length - 1));
+        } catch (RuntimeException e) {
+            throw explained(e);
+        }
+    }
+
+    private static RuntimeException explained(RuntimeException failure) {
+        if (!(failure instanceof KryoException)) {
+            return failure;
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof OutOfMemoryError || cause instanceof StackOverflowError) {
+                throw (Error) cause;
+            }
+        }
+        // Kryo's text has the cause, and the path of fields that led to it.
+        return new IllegalArgumentException(
+                String.valueOf(failure.getMessage()).replace("java.lang.IllegalArgumentException: ", ""), failure);
+    }
+
+    private static boolean needsJavaForm(Class<?> type, AllowList allowList) {
+        if (type.isPrimitive()
+                || type.isArray()
+                || type.isInterface()
+                || Enum.class.isAssignableFrom(type)
+                || KRYO_KNOWS.contains(type)) {
+            return false;
+        } else if (type.isSynthetic()) {
+            throw new IllegalArgumentException("A lambda is no value. Pass an object of a named class.");
+        }
+        // Kryo would write only the elements of a collection, and none of its fields.
+        boolean special = Externalizable.class.isAssignableFrom(type)
+                || Collection.class.isAssignableFrom(type)
+                || Map.class.isAssignableFrom(type);
+        boolean serializable = Serializable.class.isAssignableFrom(type);
+        for (Class<?> each = type; each != Object.class && each != Record.class; each = each.getSuperclass()) {
+            if (AllowList.isJdk(each) && !serializable) {
+                throw new IllegalArgumentException("The class " + type.getName()
+                        + " is not serialisable. Pass plain data " + "instead, or make the field transient.");
+            }
+            special |= AllowList.isJdk(each)
+                    || Arrays.stream(each.getDeclaredMethods())
+                            .anyMatch(method -> JAVA_HOOKS.contains(method.getName()));
+        }
+        if (AllowList.isJdk(type)) {
+            allowList.value(type.getName());
+        }
+        return special && serializable;
+    }
+
+    /// Ray passes the remaining bytes of a buffer.
+    private static final class Buffers extends Serializer<ByteBuffer> {
+        @Override
+        public void write(Kryo kryo, Output output, ByteBuffer buffer) {
+            byte[] bytes = new byte[buffer.remaining()];
+            buffer.duplicate().get(bytes);
+            kryo.writeObject(output, bytes);
+        }
+
+        @Override
+        public ByteBuffer read(Kryo kryo, Input input, Class<? extends ByteBuffer> type) {
+            return ByteBuffer.wrap(kryo.readObject(input, byte[].class));
+        }
+    }
+}

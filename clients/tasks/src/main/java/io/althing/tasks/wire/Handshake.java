@@ -1,0 +1,93 @@
+package io.althing.tasks.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/// Lets both ends of a connection prove that they know the secret, without sending it.
+///
+/// The dialer greets with both addresses and a nonce. The acceptor answers with a nonce and an HMAC
+/// of all this, and the dialer with an HMAC under another label, so that none can be reflected.
+final class Handshake {
+    /// The first frame.
+    record Greeting(int version, String from, String to, byte[] nonce) {}
+
+    /// The second and third frame.
+    record Proof(byte[] nonce, byte[] mac) {}
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final String secret;
+    private final String self;
+    private final byte[] nonce = randomBytes(16);
+    private String peer;
+    private byte[] greeting = new byte[0];
+    private boolean dialed;
+    private boolean done;
+
+    /// `peer` is empty for an accepted connection.
+    Handshake(String secret, String self, String peer) {
+        this.secret = secret;
+        this.self = self;
+        this.peer = peer;
+    }
+
+    static byte[] randomBytes(int count) {
+        byte[] bytes = new byte[count];
+        RANDOM.nextBytes(bytes);
+        return bytes;
+    }
+
+    byte[] greet() {
+        dialed = true;
+        greeting = Codec.encode(new Greeting(Codec.version(), self, peer, nonce));
+        return greeting;
+    }
+
+    /// Takes a frame, and returns the one to answer with, which is empty at the end.
+    byte[] receive(byte[] frame) throws IOException {
+        if (greeting.length == 0) {
+            Greeting received = Codec.decode(Greeting.class, frame);
+            if (received.version() != Codec.version()) {
+                Log.warn("A process with another version of althing-tasks was refused. Use one version everywhere.");
+                throw new IOException("another version");
+            } else if (!received.to().equals(self)) {
+                throw new IOException("meant for an earlier process on this port");
+            }
+            greeting = frame;
+            peer = received.from();
+            return Codec.encode(new Proof(nonce, mac("acceptor", nonce)));
+        }
+        Proof proof = Codec.decode(Proof.class, frame);
+        if (!MessageDigest.isEqual(proof.mac(), dialed ? mac("acceptor", proof.nonce()) : mac("dialer", nonce))) {
+            throw new IOException("it does not know the secret");
+        }
+        done = true;
+        return dialed ? Codec.encode(new Proof(new byte[0], mac("dialer", proof.nonce()))) : new byte[0];
+    }
+
+    boolean isDone() {
+        return done;
+    }
+
+    String peer() {
+        return peer;
+    }
+
+    private byte[] mac(String label, byte[] acceptorNonce) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(secret.getBytes(UTF_8), "HmacSHA256"));
+            mac.update(label.getBytes(UTF_8));
+            mac.update(greeting);
+            return mac.doFinal(acceptorNonce);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.althing.tasks.wire;
+
+import io.althing.tasks.ownership.ObjectKey;
+import java.util.List;
+
+/// An object in serialised form: its bytes, or the file of a node that has them.
+///
+/// @param nested the references inside it, which live as long as it does
+public record Value(Format format, byte[] bytes, String node, String file, long sizeBytes, List<ObjectKey> nested) {
+    /// How the bytes are read. `BYTES` is a byte array as it is.
+    public enum Format {
+        BYTES,
+        OBJECT,
+        FAILURE
+    }
+
+    /// A value that carries its bytes.
+    public static Value inline(Format format, byte[] bytes, List<ObjectKey> nested) {
+        return new Value(format, bytes, "", "", bytes.length, nested);
+    }
+
+    public boolean isStored() {
+        return !file.isEmpty();
+    }
+
+    public boolean isFailure() {
+        return format == Format.FAILURE;
+    }
+}
