@@ -26,7 +26,7 @@ public final class ProcessLauncher implements Launcher {
             "com.esotericsoftware.minlog.Log",
             "com.esotericsoftware.reflectasm.FieldAccess",
             "org.objenesis.Objenesis",
-            "org.slf4j.Logger");
+            "javax.xml.bind.DatatypeConverter");
 
     private final List<String> runtimePath;
 

@@ -113,7 +113,7 @@ public final class AllowList {
                     || (Throwable.class.isAssignableFrom(type) && name.startsWith("java."));
         } else if (name.startsWith("io.ray.api.")
                 || name.startsWith("io.althing.tasks.runtime.")
-                || name.startsWith("io.althing.tasks.serial.")) {
+                || name.startsWith("io.althing.tasks.serial.JavaForm$")) {
             listed = true;
         } else if (!isInJob(type)) {
             throw missing(name);

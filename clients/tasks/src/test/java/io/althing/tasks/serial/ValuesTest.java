@@ -1,0 +1,95 @@
+package io.althing.tasks.serial;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class ValuesTest {
+    private static final ClassLoader LOADER = ValuesTest.class.getClassLoader();
+    private final Values values = new Values(new AllowList(LOADER, List.of(), ""));
+
+    record Plain(int number, List<String> texts) {}
+
+    static final class Cycle {
+        final List<Cycle> others = new ArrayList<>();
+
+        Cycle(Cycle... others) {
+            this.others.addAll(List.of(others));
+        }
+    }
+
+    @Test
+    void commonValuesSurviveWithoutFlagsOfTheJvm() {
+        Plain plain = new Plain(1, List.of("a"));
+        for (Object value : Arrays.asList(
+                null,
+                1,
+                2L,
+                3.0,
+                4f,
+                true,
+                'c',
+                "ä",
+                "\ud800",
+                plain,
+                Map.of("k", plain),
+                Set.of(1, 2),
+                Collections.unmodifiableList(new ArrayList<>(List.of(plain))),
+                Arrays.asList(1, 2),
+                new UUID(1, 2),
+                Optional.of(plain),
+                new BigDecimal("1.50"),
+                Instant.EPOCH,
+                java.time.ZonedDateTime.parse("2020-01-01T00:00Z[Europe/Berlin]"),
+                TimeUnit.DAYS,
+                new ConcurrentHashMap<>(Map.of(1, plain)),
+                new TreeMap<>(Map.of(1, 2)),
+                java.util.EnumSet.of(TimeUnit.DAYS),
+                new double[][] {{1}, {2}},
+                new Plain[] {plain},
+                java.net.URI.create("a:b"),
+                ByteBuffer.wrap(new byte[] {1}),
+                new java.util.Date(5))) {
+            assertThat(values.read(values.write(value))).isEqualTo(value);
+        }
+    }
+
+    @Test
+    void cyclesSurvive() {
+        Cycle cycle = new Cycle();
+        cycle.others.add(cycle);
+        Cycle copy = (Cycle) requireNonNull(values.read(values.write(cycle)));
+        assertThat(copy.others).containsExactly(copy);
+    }
+
+    @Test
+    void classesOutsideTheAllowListAreRefusedAtAnyDepth() {
+        Values narrow = new Values(new AllowList(LOADER, List.of(), "com.example."));
+        Plain plain = new Plain(1, List.of());
+        for (Object value : List.of(
+                plain,
+                List.of(plain),
+                new ArrayList<>(List.of(plain)),
+                new Plain[0],
+                List.of(new javax.management.BadAttributeValueExpException("x")))) {
+            byte[] bytes = values.write(value);
+            assertThatThrownBy(() -> narrow.read(bytes)).hasMessageContaining("is not on the allow-list");
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.althing.tasks.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class EndpointTest {
+    private static Endpoint endpoint(String secret, AtomicInteger served) {
+        Endpoint endpoint = new Endpoint("127.0.0.1", secret, 0);
+        endpoint.on(Message.Chunk.class, (from, chunk) -> {
+            served.incrementAndGet();
+            from.reply().accept(chunk);
+        });
+        endpoint.start();
+        return endpoint;
+    }
+
+    @Test
+    void onlyPeersWithTheSecretAreServed() {
+        AtomicInteger served = new AtomicInteger();
+        byte[] bytes = new byte[5 << 20];
+        new Random(1).nextBytes(bytes);
+        try (Endpoint server = endpoint("right", served);
+                Endpoint friend = endpoint("right", served);
+                Endpoint stranger = endpoint("wrong", served)) {
+            assertThat(stranger.ask(server.address(), new Message.Chunk(bytes)).join())
+                    .isInstanceOf(Message.Refused.class);
+            assertThat(served).hasValue(0);
+            assertThat(Arrays.equals(
+                            ((Message.Chunk) friend.ask(server.address(), new Message.Chunk(bytes))
+                                            .join())
+                                    .bytes(),
+                            bytes))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void theAcceptorRefusesItsOwnProofReflected() throws IOException {
+        Handshake acceptor = new Handshake("right", "b", "");
+        byte[] proof = acceptor.receive(new Handshake("wrong", "a", "b").greet());
+        assertThatThrownBy(() -> acceptor.receive(proof)).hasMessageContaining("secret");
+        assertThat(acceptor.isDone()).isFalse();
+    }
+}
