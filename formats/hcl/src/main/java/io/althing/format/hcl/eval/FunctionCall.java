@@ -43,7 +43,7 @@ final class FunctionCall {
             default ->
                 Builtins.find(name)
                         .orElseThrow(() -> new ValueException("the function " + name
-                                + " is not supported; docs/reference/hcl.md lists those that are"));
+                                + " is not supported; docs/use/hcl.md lists those that are"));
         };
         List<Value> arguments = new ArrayList<>();
         call.arguments().forEach(argument -> arguments.add(evaluator.evaluate(argument, errors)));

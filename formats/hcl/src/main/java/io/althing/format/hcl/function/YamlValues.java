@@ -12,6 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -114,6 +118,11 @@ final class YamlValues {
 
     static Value decode(String text) {
         try {
+            for (Event event : new Parse(LoadSettings.builder().build()).parseString(text)) {
+                boolean tagged = (event instanceof ScalarEvent scalar && scalar.getTag().isPresent())
+                        || (event instanceof CollectionStartEvent start && start.getTag().isPresent());
+                Given.require(!tagged, "tags are not supported");
+            }
             return new Compose(LoadSettings.builder().build())
                     .composeString(text)
                     .map(node -> read(node, 0))
@@ -148,13 +157,6 @@ final class YamlValues {
             return Value.object(entries);
         }
         ScalarNode scalar = (ScalarNode) node;
-        int marked = scalar.getEndMark().orElseThrow().getIndex()
-                - scalar.getStartMark().orElseThrow().getIndex();
-        boolean tagged = scalar.isPlain()
-                && scalar.getAnchor().isEmpty()
-                && !scalar.getValue().contains(" ")
-                && marked > scalar.getValue().length();
-        Given.require(!tagged && !scalar.getTag().getValue().endsWith("binary"), "tags are not supported");
         return scalar.isPlain() ? plain(scalar.getValue()) : Value.of(scalar.getValue());
     }
 
