@@ -42,8 +42,8 @@ final class FunctionCall {
                         .nulls();
             default ->
                 Builtins.find(name)
-                        .orElseThrow(() -> new ValueException("the function " + name
-                                + " is not supported; docs/use/hcl.md lists those that are"));
+                        .orElseThrow(() -> new ValueException(
+                                "the function " + name + " is not supported; docs/use/hcl.md lists those that are"));
         };
         List<Value> arguments = new ArrayList<>();
         call.arguments().forEach(argument -> arguments.add(evaluator.evaluate(argument, errors)));

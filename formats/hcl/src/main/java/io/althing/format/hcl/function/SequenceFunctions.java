@@ -114,7 +114,9 @@ final class SequenceFunctions {
                                 "..*",
                                 given -> given.all().stream()
                                         .filter(list ->
-                                                !list.isNull() && !ordered(list).isEmpty()).toList().stream()
+                                                !list.isNull() && !ordered(list).isEmpty())
+                                        .toList()
+                                        .stream()
                                         .findFirst()
                                         .orElseThrow(() -> new ValueException("all arguments are empty")))
                         .partial()

@@ -119,8 +119,10 @@ final class YamlValues {
     static Value decode(String text) {
         try {
             for (Event event : new Parse(LoadSettings.builder().build()).parseString(text)) {
-                boolean tagged = (event instanceof ScalarEvent scalar && scalar.getTag().isPresent())
-                        || (event instanceof CollectionStartEvent start && start.getTag().isPresent());
+                boolean tagged =
+                        (event instanceof ScalarEvent scalar && scalar.getTag().isPresent())
+                                || (event instanceof CollectionStartEvent start
+                                        && start.getTag().isPresent());
                 Given.require(!tagged, "tags are not supported");
             }
             return new Compose(LoadSettings.builder().build())

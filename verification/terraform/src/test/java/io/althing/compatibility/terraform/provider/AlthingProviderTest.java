@@ -93,7 +93,10 @@ class AlthingProviderTest {
     /// A host starts the plugin's JVM several times for a command, which is slow on a busy machine.
     private static String succeed(TerraformProgram host, String... arguments) throws IOException {
         TerraformProgram.Started started = host.start(arguments);
-        started.process().onExit().completeOnTimeout(started.process(), 4, TimeUnit.MINUTES).join();
+        started.process()
+                .onExit()
+                .completeOnTimeout(started.process(), 4, TimeUnit.MINUTES)
+                .join();
         TerraformProgram.Outcome outcome = started.await();
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
         return outcome.output();
@@ -116,7 +119,9 @@ class AlthingProviderTest {
         assertThat(althing.messagingAdmin().topic(name).await().queues()).hasSize(2);
         if (THOROUGH) {
             drift(name);
-            assertThat(succeed(tofu, "apply", "-auto-approve", "-no-color")).contains(REPAIRED).doesNotContain("never-printed");
+            assertThat(succeed(tofu, "apply", "-auto-approve", "-no-color"))
+                    .contains(REPAIRED)
+                    .doesNotContain("never-printed");
             assertRepaired(name);
         }
     }
@@ -158,7 +163,8 @@ class AlthingProviderTest {
                   id = "imported/a"
                 }
                 """);
-        assertThat(succeed(terraform, "plan", "-no-color")).contains("1 to import, 0 to add, 0 to change, 0 to destroy");
+        assertThat(succeed(terraform, "plan", "-no-color"))
+                .contains("1 to import, 0 to add, 0 to change, 0 to destroy");
     }
 
     @Test
