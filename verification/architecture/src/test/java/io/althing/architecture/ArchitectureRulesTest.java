@@ -505,6 +505,8 @@ class ArchitectureRulesTest {
                 .and()
                 .doNotHaveFullyQualifiedName("io.althing.tasks.cluster.WorkerAgent")
                 .and()
+                .doNotHaveFullyQualifiedName("io.althing.stacks.plugin.PluginMain")
+                .and()
                 .doNotHaveFullyQualifiedName("io.althing.simulation.Main")
                 .and()
                 .doNotHaveFullyQualifiedName("io.althing.chaos.Main")

@@ -161,7 +161,7 @@ final class StackArguments {
         if (providerSeconds < 1) {
             throw CommandFailure.misused("--provider-timeout must be at least 1");
         }
-        Stack stack = Stack.open(
+        Stack stack = Stack.openWith(
                 new StackOptions(
                         folder,
                         pluginDirs,
@@ -171,7 +171,8 @@ final class StackArguments {
                         new Parallelism(parallelism, limits),
                         Duration.ofSeconds(providerSeconds),
                         common::printNote),
-                backend(althing));
+                backend(althing),
+                althing);
         Attribute address = stack.configuration().backendAddress().orElse(null);
         // With another state, the plan would create everything a second time.
         if (name.isEmpty()

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.Terminal;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
 import io.althing.stacks.engine.StoredOutputs;
@@ -70,7 +70,7 @@ abstract class StackCommand extends ClusterCommand {
     protected void printOutputs(Map<String, JsonObject> outputs) {
         outputs.forEach((name, output) -> {
             Value value = StoredOutputs.decode(output);
-            printOutput(name, value, name + " = " + (value.isSensitive() ? value : JsonValues.encode(value)));
+            printOutput(name, value, name + " = " + (value.isSensitive() ? value : HclJson.encode(value)));
         });
     }
 
@@ -80,7 +80,7 @@ abstract class StackCommand extends ClusterCommand {
         if (value.isSensitive()) {
             json.addProperty("sensitive", true);
         } else {
-            json.add("value", JsonValues.encode(value));
+            json.add("value", HclJson.encode(value));
         }
         commonOptions.print(commonOptions.isStructured() ? commonOptions.format(json) : human);
     }

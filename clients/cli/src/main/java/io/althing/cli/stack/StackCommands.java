@@ -9,7 +9,7 @@ import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.format.hcl.Diagnostics;
 import io.althing.format.hcl.HclException;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
@@ -45,7 +45,8 @@ public final class StackCommands {
                 new ImportObject(terminal),
                 new ShowOutput(terminal),
                 new ShowGraph(terminal),
-                new Recover(terminal));
+                new Recover(terminal),
+                new InstallProviderCommand(terminal));
     }
 
     private static final class ShowPlan extends StackCommand {
@@ -182,7 +183,7 @@ public final class StackCommands {
                     value,
                     value.type().equals(Type.STRING)
                             ? value.asString()
-                            : JsonValues.encode(value).toString());
+                            : HclJson.encode(value).toString());
         }
     }
 

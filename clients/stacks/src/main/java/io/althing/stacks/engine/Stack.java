@@ -2,6 +2,7 @@ package io.althing.stacks.engine;
 
 import static java.util.Objects.requireNonNull;
 
+import io.althing.client.Althing;
 import io.althing.format.hcl.Diagnostics;
 import io.althing.format.hcl.HclException;
 import io.althing.format.hcl.value.Value;
@@ -12,6 +13,7 @@ import io.althing.stacks.config.StackConfig;
 import io.althing.stacks.plan.Plan;
 import io.althing.stacks.plan.PlanOptions;
 import io.althing.stacks.plan.SavedPlan;
+import io.althing.stacks.plugin.AlthingProvider;
 import io.althing.stacks.provider.PluginProvider;
 import io.althing.stacks.provider.Provider;
 import io.althing.stacks.provider.ProviderException;
@@ -63,6 +65,13 @@ public final class Stack implements AutoCloseable {
 
     /// Reads and checks the configuration, and starts the programs of its providers.
     public static Stack open(StackOptions options, StackBackend backend) {
+        return openWith(options, backend, null);
+    }
+
+    /// As [#open(StackOptions, StackBackend)].
+    ///
+    /// @param client for Althing's own provider, which is built in, if its block has no settings
+    public static Stack openWith(StackOptions options, StackBackend backend, @Nullable Althing client) {
         ProviderFinder finder = new ProviderFinder(options.pluginDirs(), options.folder());
         var timeouts = new PluginProvider.Timeouts(
                 PluginProvider.Timeouts.DEFAULT.start(), options.providerTimeout(), options.providerTimeout());
@@ -70,15 +79,17 @@ public final class Stack implements AutoCloseable {
         return open(
                 options,
                 backend,
-                (source, versions) -> PluginProvider.start(
-                        finder.find(source, versions).program().toAbsolutePath(),
-                        options.folder(),
-                        timeouts,
-                        warning -> {
-                            if (warned.add(warning)) {
-                                options.warnings().accept(warning);
-                            }
-                        }));
+                (source, versions) -> source.equals(AlthingProvider.SOURCE)
+                        ? new AlthingProvider(client)
+                        : PluginProvider.start(
+                                finder.find(source, versions).program().toAbsolutePath(),
+                                options.folder(),
+                                timeouts,
+                                warning -> {
+                                    if (warned.add(warning)) {
+                                        options.warnings().accept(warning);
+                                    }
+                                }));
     }
 
     /// @param providers makes a provider from its source and its version constraint, or ""

@@ -1,7 +1,7 @@
 package io.althing.stacks.engine;
 
 import com.google.gson.JsonObject;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
 import java.util.Map;
 
@@ -11,7 +11,7 @@ public final class StoredOutputs {
 
     /// Returns the value, marked if it is sensitive.
     public static Value decode(JsonObject output) {
-        return JsonValues.decode(output.get("value"), JsonValues.decodeType(output.get("type")))
+        return HclJson.decode(output.get("value"), HclJson.decodeType(output.get("type")))
                 .sensitiveIf(output.has("sensitive") && output.get("sensitive").getAsBoolean());
     }
 
@@ -22,8 +22,8 @@ public final class StoredOutputs {
             return;
         }
         JsonObject output = new JsonObject();
-        output.add("value", JsonValues.encode(value));
-        output.add("type", JsonValues.encodeType(value.type()));
+        output.add("value", HclJson.encode(value));
+        output.add("type", HclJson.encodeType(value.type()));
         if (value.containsSensitive()) {
             output.addProperty("sensitive", true);
         }

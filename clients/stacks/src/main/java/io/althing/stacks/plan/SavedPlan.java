@@ -2,7 +2,7 @@ package io.althing.stacks.plan;
 
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
 import io.althing.stacks.StackException;
@@ -48,7 +48,7 @@ public record SavedPlan(
     /// @throws StackException if the text is not what [#toJson] writes
     public static SavedPlan parse(String text) {
         try {
-            Value json = JsonValues.infer(JsonValues.parse(text));
+            Value json = HclJson.infer(HclJson.parse(text));
             if (json.get("althing_plan").asInt() != FORMAT) {
                 throw new StackException("another version of Althing has saved this plan; plan again");
             }

@@ -1,6 +1,6 @@
 package io.althing.stacks.plan;
 
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ final class ValueDiff {
                 .forEach(each -> names.addAll(each.entries().keySet()));
         names.removeIf(name -> part(before, name).isNull() && part(after, name).isNull());
         int all = names.size();
-        UnaryOperator<String> spell = name -> isMap || !name.matches("[\\w-]+") ? JsonValues.quote(name) : name;
+        UnaryOperator<String> spell = name -> isMap || !name.matches("[\\w-]+") ? HclJson.quote(name) : name;
         int width = names.stream().map(spell).mapToInt(String::length).max().orElse(0);
         names.removeIf(name ->
                 part(before, name).equals(part(after, name)) && !(path.isEmpty() && IDENTIFYING.contains(name)));
@@ -154,7 +154,7 @@ final class ValueDiff {
     private static String inline(Value value) {
         if (value.isPresent() && value.type().isMapping()) {
             return value.entries().entrySet().stream()
-                    .map(each -> JsonValues.quote(each.getKey()) + " = " + inline(each.getValue()))
+                    .map(each -> HclJson.quote(each.getKey()) + " = " + inline(each.getValue()))
                     .collect(Collectors.joining(", ", "{", "}"));
         }
         if (value.isPresent() && value.type().isSequence()) {

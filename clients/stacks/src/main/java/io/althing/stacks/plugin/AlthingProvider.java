@@ -5,7 +5,7 @@ import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.error.UnknownOutcomeException;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
@@ -121,8 +121,8 @@ public final class AlthingProvider implements Provider {
         if (version != 0) {
             throw new ProviderException("a newer provider has written this " + type + "; install that one");
         }
-        return guarded(() ->
-                JsonValues.decode(JsonValues.parse(json), SCHEMA.resource(type).type()));
+        return guarded(
+                () -> HclJson.decode(HclJson.parse(json), SCHEMA.resource(type).type()));
     }
 
     @Override
@@ -215,7 +215,7 @@ public final class AlthingProvider implements Provider {
         var identity = new JsonObject();
         IntStream.range(0, parts.length).forEach(i -> identity.addProperty(names.get(i), parts[i]));
         return new Stored(
-                existing(type, JsonValues.decode(identity, SCHEMA.resource(type).type())));
+                existing(type, HclJson.decode(identity, SCHEMA.resource(type).type())));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.althing.stacks.provider;
 
 import com.google.protobuf.ByteString;
 import io.althing.format.hcl.value.Coercion;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
@@ -265,7 +265,7 @@ public final class PluginProvider implements Provider {
                 && (value.type().equals(Type.STRING) || value.type().equals(Type.NUMBER))) {
             String text = Coercion.convert(value, Type.STRING).asString();
             if (text.length() >= MIN_SECRET_CHARACTERS) {
-                String quoted = JsonValues.quote(text);
+                String quoted = HclJson.quote(text);
                 secrets.addAll(List.of(text, quoted.substring(1, quoted.length() - 1)));
             }
         }

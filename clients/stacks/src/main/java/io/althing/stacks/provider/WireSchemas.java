@@ -1,7 +1,7 @@
 package io.althing.stacks.provider;
 
 import com.google.protobuf.ByteString;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.stacks.provider.BlockSchema.Field;
 import io.althing.stacks.provider.BlockSchema.Flag;
 import io.althing.stacks.provider.BlockSchema.Nested;
@@ -71,7 +71,7 @@ public final class WireSchemas {
         });
         if (!wire.hasNestedType()) {
             return new Field(
-                    JsonValues.decodeType(JsonValues.parse(wire.getType().toStringUtf8())),
+                    HclJson.decodeType(HclJson.parse(wire.getType().toStringUtf8())),
                     flags,
                     null,
                     wire.getDescription());
@@ -112,8 +112,8 @@ public final class WireSchemas {
                     .setSensitive(field.is(Flag.SENSITIVE));
             Nested nested = field.nested();
             if (nested == null) {
-                wire.setType(ByteString.copyFromUtf8(
-                        JsonValues.encodeType(field.type()).toString()));
+                wire.setType(
+                        ByteString.copyFromUtf8(HclJson.encodeType(field.type()).toString()));
             } else {
                 wire.setNestedType(Schema.Object.newBuilder()
                         .setNesting(Schema.Object.NestingMode.valueOf(

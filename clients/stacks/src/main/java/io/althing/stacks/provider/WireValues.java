@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.althing.format.hcl.value.Coercion;
 import io.althing.format.hcl.value.Decimals;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
@@ -44,7 +44,7 @@ public final class WireValues {
                     ? read(in, type)
                     : wire.getJson().isEmpty()
                             ? Value.nullOf(type)
-                            : JsonValues.decode(JsonValues.parse(wire.getJson().toStringUtf8()), type);
+                            : HclJson.decode(HclJson.parse(wire.getJson().toStringUtf8()), type);
         } catch (IOException | MessagePackException | ValueException | NumberFormatException e) {
             throw new ProviderException("a received value does not fit the provider's schema: " + e.getMessage());
         }
@@ -52,7 +52,7 @@ public final class WireValues {
 
     private static void write(MessagePacker out, Value value, Type type) throws IOException {
         if (type.isDynamic() && !value.type().isDynamic()) {
-            byte[] json = JsonValues.encodeType(value.type()).toString().getBytes(UTF_8);
+            byte[] json = HclJson.encodeType(value.type()).toString().getBytes(UTF_8);
             write(out.packArrayHeader(2).packBinaryHeader(json.length).writePayload(json), value, value.type());
         } else if (!value.isKnown()) {
             out.packExtensionTypeHeader((byte) 0, 1).writePayload(new byte[1]);
@@ -61,12 +61,12 @@ public final class WireValues {
         } else if (type.isMapping()) {
             out.packMapHeader(value.entries().size());
             for (var entry : value.entries().entrySet()) {
-                write(out.packString(entry.getKey()), entry.getValue(), JsonValues.partType(type, entry.getKey()));
+                write(out.packString(entry.getKey()), entry.getValue(), HclJson.partType(type, entry.getKey()));
             }
         } else if (type.isSequence()) {
             out.packArrayHeader(value.elements().size());
             for (int i = 0; i < value.elements().size(); i++) {
-                write(out, value.elements().get(i), JsonValues.partType(type, i));
+                write(out, value.elements().get(i), HclJson.partType(type, i));
             }
         } else if (type.equals(Type.STRING)) {
             out.packString(value.asString());
@@ -87,12 +87,12 @@ public final class WireValues {
             return format.isNilType() ? Value.nullOf(type) : Value.unknown(type);
         } else if (type.isDynamic()) {
             in.unpackArrayHeader();
-            return read(in, JsonValues.decodeType(JsonValues.parse(in.unpackString())));
+            return read(in, HclJson.decodeType(HclJson.parse(in.unpackString())));
         } else if (type.isMapping()) {
             Map<String, Value> entries = new HashMap<>();
             for (int left = in.unpackMapHeader(); left > 0; left--) {
                 String name = in.unpackString();
-                entries.put(name, read(in, JsonValues.partType(type, name)));
+                entries.put(name, read(in, HclJson.partType(type, name)));
             }
             if (type instanceof Type.ObjectOf && entries.size() != type.parts().size()) {
                 throw new ValueException("an object lacks attributes");
@@ -101,7 +101,7 @@ public final class WireValues {
         } else if (type.isSequence()) {
             List<Value> elements = new ArrayList<>();
             for (int left = in.unpackArrayHeader(); left > 0; left--) {
-                elements.add(read(in, JsonValues.partType(type, elements.size())));
+                elements.add(read(in, HclJson.partType(type, elements.size())));
             }
             return Value.nullOf(type).withElements(elements);
         } else if (type.equals(Type.STRING)) {

@@ -2,7 +2,7 @@ package io.althing.stacks.resource;
 
 import com.google.gson.JsonArray;
 import com.google.protobuf.ByteString;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.provider.BlockSchema;
@@ -53,7 +53,7 @@ public final class ResourceDriver {
         return object == null || object.schemaVersion() != schema.version()
                 ? Value.unknown(schema.type())
                 : SensitiveMarks.mark(
-                        JsonValues.decode(object.attributes(), schema.type()), object.sensitivePaths(), schema);
+                        HclJson.decode(object.attributes(), schema.type()), object.sensitivePaths(), schema);
     }
 
     /// Returns a stored object in the provider's current schema.
@@ -72,7 +72,7 @@ public final class ResourceDriver {
         Value value = known(object.value());
         return base.withValue(
                 schema.version(),
-                JsonValues.encode(value, schema.type()),
+                HclJson.encode(value, schema.type()),
                 SensitiveMarks.of(value),
                 object.privateData().toByteArray());
     }

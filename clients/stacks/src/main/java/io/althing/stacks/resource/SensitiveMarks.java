@@ -3,7 +3,7 @@ package io.althing.stacks.resource;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.provider.BlockSchema;
@@ -46,7 +46,7 @@ final class SensitiveMarks {
     private static JsonArray then(JsonArray path, boolean isAttribute, Value key) {
         JsonObject step = new JsonObject();
         step.addProperty("type", isAttribute ? "get_attr" : "index");
-        step.add("value", JsonValues.encode(key, isAttribute ? Type.STRING : Type.DYNAMIC));
+        step.add("value", HclJson.encode(key, isAttribute ? Type.STRING : Type.DYNAMIC));
         JsonArray longer = new JsonArray();
         longer.addAll(path);
         longer.add(step);
@@ -60,7 +60,7 @@ final class SensitiveMarks {
             List<Value> steps = new ArrayList<>();
             for (JsonElement step : path.getAsJsonArray()) {
                 JsonElement key = step.getAsJsonObject().get("value");
-                steps.add(JsonValues.decode(key, key.isJsonObject() ? Type.DYNAMIC : Type.STRING));
+                steps.add(HclJson.decode(key, key.isJsonObject() ? Type.DYNAMIC : Type.STRING));
             }
             // A path into a set ends at the set.
             for (int length = 1; length < steps.size(); length++) {
@@ -108,7 +108,7 @@ final class SensitiveMarks {
     private static void secrets(Value value, boolean isInside, List<String> secrets) {
         boolean isSecret = isInside || value.isSensitive();
         if (isSecret && value.isPresent() && value.type().equals(Type.STRING)) {
-            String quoted = JsonValues.quote(value.asString());
+            String quoted = HclJson.quote(value.asString());
             secrets.add(value.asString());
             secrets.add(quoted.substring(1, quoted.length() - 1));
         } else if (isSecret && value.isPresent() && value.type().equals(Type.NUMBER)) {

@@ -1,7 +1,7 @@
 package io.althing.stacks.resource;
 
 import com.google.gson.JsonObject;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.provider.BlockSchema;
@@ -46,10 +46,10 @@ final class TerraformData implements Provider {
 
     @Override
     public Value upgradeState(String type, long version, String json) {
-        JsonObject stored = JsonValues.parse(json).getAsJsonObject();
+        JsonObject stored = HclJson.parse(json).getAsJsonObject();
         // Newer versions of Terraform have further attributes.
         stored.asMap().entrySet().removeIf(each -> each.getValue().isJsonNull());
-        return JsonValues.decode(stored, RESOURCE.type());
+        return HclJson.decode(stored, RESOURCE.type());
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.althing.format.hcl.Location;
 import io.althing.format.hcl.eval.Evaluator;
 import io.althing.format.hcl.syntax.Body;
 import io.althing.format.hcl.syntax.HclParser;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
 import io.althing.stacks.StackException;
@@ -81,7 +81,7 @@ public final class RootVariables {
         Map<String, Value> values = new HashMap<>();
         if (name(file).endsWith(".json")) {
             try {
-                values.putAll(JsonValues.infer(JsonValues.parse(text)).entries());
+                values.putAll(HclJson.infer(HclJson.parse(text)).entries());
             } catch (ValueException e) {
                 errors.error(new Location(name(file), 1, 1), "the file must hold one JSON object");
             }

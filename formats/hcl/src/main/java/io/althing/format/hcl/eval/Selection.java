@@ -1,7 +1,7 @@
 package io.althing.format.hcl.eval;
 
 import io.althing.format.hcl.value.Coercion;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
@@ -38,7 +38,7 @@ final class Selection {
                                 ? "the map has no key " + key
                                 : "the object has no attribute " + key);
             }
-            return target.isKnown() ? target.get(name) : Value.unknown(JsonValues.partType(type, name));
+            return target.isKnown() ? target.get(name) : Value.unknown(HclJson.partType(type, name));
         } else if (key.type().equals(Type.STRING) && !key.asString().matches("[-+.\\d].*")) {
             throw new ValueException(
                     type.describe() + " has no attribute " + key + "; select an element with [0], or all with [*]");

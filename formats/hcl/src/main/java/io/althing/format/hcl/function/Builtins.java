@@ -13,14 +13,14 @@ public final class Builtins {
     private static final Map<String, Builtin> ALL = new TreeMap<>();
 
     static {
-        TextFunctions.addTo(ALL);
+        StringFunctions.addTo(ALL);
         PatternFunctions.addTo(ALL);
         SequenceFunctions.addTo(ALL);
         MappingFunctions.addTo(ALL);
         NumberFunctions.addTo(ALL);
         EncodingFunctions.addTo(ALL);
         FileFunctions.addTo(ALL);
-        NetworkFunctions.addTo(ALL);
+        CidrFunctions.addTo(ALL);
         TimeFunctions.addTo(ALL);
         Map.of(
                         "tostring",

@@ -2,7 +2,7 @@ package io.althing.format.hcl.function;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Value;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -25,7 +25,7 @@ final class EncodingFunctions {
 
     static void addTo(Map<String, Builtin> table) {
         table.put("jsonencode", Builtin.text(".", given -> json(given.get(0))).nulls());
-        table.put("jsondecode", Builtin.any("s", given -> JsonValues.infer(JsonValues.parse(given.text(0)))));
+        table.put("jsondecode", Builtin.any("s", given -> HclJson.infer(HclJson.parse(given.text(0)))));
         table.put(
                 "yamlencode",
                 Builtin.text(".", given -> YamlValues.encode(given.get(0))).nulls());
@@ -66,7 +66,7 @@ final class EncodingFunctions {
 
     /// Encodes as Go does, which escapes what is special in HTML.
     static String json(Value value) {
-        return JsonValues.encode(value)
+        return HclJson.encode(value)
                 .toString()
                 .replace("<", "\\u003c")
                 .replace(">", "\\u003e")

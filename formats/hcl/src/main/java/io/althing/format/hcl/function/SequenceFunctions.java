@@ -137,7 +137,7 @@ final class SequenceFunctions {
         }
         return Value.of(
                 type.equals(Type.STRING)
-                        ? TextFunctions.characters(value.asString()).size()
+                        ? StringFunctions.characters(value.asString()).size()
                         : type.isMapping()
                                 ? value.entries().size()
                                 : value.elements().size());

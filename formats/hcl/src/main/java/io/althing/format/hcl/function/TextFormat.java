@@ -56,7 +56,7 @@ final class TextFormat {
             case "s", "q" -> {
                 String text = Coercion.convert(value, Type.STRING).asString();
                 text = precision > 0
-                        ? TextFunctions.characters(text).stream()
+                        ? StringFunctions.characters(text).stream()
                                 .limit(precision)
                                 .collect(Collectors.joining())
                         : text;
@@ -99,7 +99,7 @@ final class TextFormat {
         int missing = verb.group(2) == null
                 ? 0
                 : Integer.parseInt(verb.group(2))
-                        - TextFunctions.characters(text).size();
+                        - StringFunctions.characters(text).size();
         if (missing <= 0 || verb.group(5).equals("t")) {
             return text;
         }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.althing.format.hcl.value.Coercion;
 import io.althing.format.hcl.value.Decimals;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.format.hcl.value.ValueException;
@@ -85,7 +85,7 @@ final class YamlValues {
                                 || (c >= ' ' && c < 127)
                                 || (c > 160 && c < 0xD800 && c != 0x2028 && c != 0x2029)),
                 "control characters and characters above U+D7FF are not supported");
-        return JsonValues.quote(text);
+        return HclJson.quote(text);
     }
 
     private static void string(StringBuilder out, String text, int indent) {

@@ -307,7 +307,7 @@ public final class Value {
         }
         return switch (content) {
             case Absent _ -> isNull() ? "null" : "(known after apply)";
-            case String text -> JsonValues.quote(text);
+            case String text -> HclJson.quote(text);
             case BigDecimal number -> number.toPlainString();
             default -> content.toString();
         };

@@ -12,7 +12,7 @@ import io.althing.format.hcl.eval.Evaluator;
 import io.althing.format.hcl.function.Builtins;
 import io.althing.format.hcl.syntax.Expr;
 import io.althing.format.hcl.syntax.HclParser;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import java.io.IOException;
@@ -86,7 +86,7 @@ class ExpressionOracleTest {
         // The console prints types only as text, and the state has them as JSON.
         Files.deleteIfExists(folder.resolve("terraform.tfstate"));
         tofu.succeed("apply", "-auto-approve", "-no-color");
-        List<Type> types = JsonValues.decodeType(JsonValues.parse(Files.readString(folder.resolve("terraform.tfstate")))
+        List<Type> types = HclJson.decodeType(HclJson.parse(Files.readString(folder.resolve("terraform.tfstate")))
                         .getAsJsonObject()
                         .getAsJsonObject("outputs")
                         .getAsJsonObject("all")
@@ -95,8 +95,8 @@ class ExpressionOracleTest {
         List<String> differences = new ArrayList<>();
         int i = 0;
         for (var entry : ours.entrySet()) {
-            String expected = JsonValues.infer(values.get(i)) + " of " + types.get(i++);
-            String actual = JsonValues.infer(JsonValues.encode(entry.getValue())) + " of "
+            String expected = HclJson.infer(values.get(i)) + " of " + types.get(i++);
+            String actual = HclJson.infer(HclJson.encode(entry.getValue())) + " of "
                     + entry.getValue().type();
             if (!actual.equals(expected)) {
                 differences.add("\n" + entry.getKey() + "\n  tofu " + expected + "\n  ours " + actual);
@@ -120,7 +120,7 @@ class ExpressionOracleTest {
                 .filter(line -> line.startsWith("\""))
                 .findFirst()
                 .orElseThrow();
-        return JsonValues.parse(new String(Base64.getDecoder().decode(output.replace("\"", "")), UTF_8))
+        return HclJson.parse(new String(Base64.getDecoder().decode(output.replace("\"", "")), UTF_8))
                 .getAsJsonArray();
     }
 }

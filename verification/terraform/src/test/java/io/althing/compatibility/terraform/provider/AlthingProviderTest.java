@@ -17,6 +17,7 @@ import io.althing.stacks.plugin.PluginInstaller;
 import io.althing.stacks.provider.PluginProvider;
 import io.althing.stacks.provider.Provider;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -124,6 +125,26 @@ class AlthingProviderTest {
                     .doesNotContain("never-printed");
             assertRepaired(name);
         }
+    }
+
+    @Test
+    void ourEngineUsesTheBuiltInProviderWithItsOwnConnection() throws IOException {
+        String name = "built-in";
+        Files.writeString(
+                folder.resolve("main.tf"),
+                HEADER.replaceFirst("provider \"althing.*", "") + RESOURCES.replace("NAME", name));
+        assertThat(stack("apply", name)).contains("7 added").doesNotContain("never-printed");
+        drift(name);
+        assertThat(stack("apply", name)).contains(REPAIRED).doesNotContain("never-printed");
+        assertRepaired(name);
+        assertThat(stack("destroy", name)).contains("7 destroyed").doesNotContain("never-printed");
+        assertThat(althing.access().users().await()).doesNotContain(name);
+    }
+
+    private String stack(String command, String name) {
+        var outcome = StackCluster.shared().run("stack", command, folder.toString(), "--name", name, "--auto-approve");
+        assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+        return outcome.output();
     }
 
     private void drift(String name) {

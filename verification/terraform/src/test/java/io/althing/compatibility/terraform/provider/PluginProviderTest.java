@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.compatibility.terraform.TerraformProgram;
-import io.althing.format.hcl.value.JsonValues;
+import io.althing.format.hcl.value.HclJson;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.provider.BlockSchema;
@@ -56,7 +56,7 @@ class PluginProviderTest {
             assertThat(local.upgradeState(
                             "local_file",
                             schema.version(),
-                            JsonValues.encode(created.value(), schema.type()).toString()))
+                            HclJson.encode(created.value(), schema.type()).toString()))
                     .isEqualTo(created.value());
 
             Value unknown = Value.unknown(Type.STRING);

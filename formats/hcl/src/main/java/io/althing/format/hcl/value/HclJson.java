@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 
 /// Values and types as JSON, in the forms of Terraform's state. Marks are not written. All methods
 /// throw [ValueException] for what does not fit.
-public final class JsonValues {
-    private JsonValues() {}
+public final class HclJson {
+    private HclJson() {}
 
     /// Parses strict JSON.
     public static JsonElement parse(String text) {
@@ -102,7 +102,7 @@ public final class JsonValues {
     public static Value infer(JsonElement json) {
         return switch (json) {
             case JsonArray array ->
-                Value.tuple(array.asList().stream().map(JsonValues::infer).toList());
+                Value.tuple(array.asList().stream().map(HclJson::infer).toList());
             case JsonObject object -> {
                 Map<String, Value> entries = new HashMap<>();
                 object.asMap().forEach((name, entry) -> entries.put(name, infer(entry)));
@@ -174,7 +174,7 @@ public final class JsonValues {
                 case "map" -> new Type.MapOf(decodeType(argument));
                 case "tuple" ->
                     new Type.TupleOf(argument.getAsJsonArray().asList().stream()
-                            .map(JsonValues::decodeType)
+                            .map(HclJson::decodeType)
                             .toList());
                 case "object" -> {
                     Map<String, Type> attributes = new HashMap<>();

@@ -13,11 +13,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Functions of strings. Lengths and offsets count what a reader sees as one character.
-final class TextFunctions {
+final class StringFunctions {
     private static final Pattern CHARACTER = Pattern.compile("\\X");
     private static final Type STRINGS = new Type.ListOf(Type.STRING);
 
-    private TextFunctions() {}
+    private StringFunctions() {}
 
     static void addTo(Map<String, Builtin> table) {
         table.put("upper", Builtin.text("s", given -> map(given.text(0), Character::toUpperCase)));
@@ -65,7 +65,7 @@ final class TextFunctions {
         table.put(
                 "indent",
                 Builtin.text("ns", given -> given.text(1).replace("\n", "\n" + " ".repeat(given.integer(0)))));
-        table.put("substr", Builtin.text("snn", TextFunctions::substring));
+        table.put("substr", Builtin.text("snn", StringFunctions::substring));
         table.put(
                 "join",
                 Builtin.text(
@@ -92,7 +92,7 @@ final class TextFunctions {
                         .nulls());
         table.put(
                 "formatlist",
-                Builtin.of("s.*", STRINGS, TextFunctions::formatList).nulls());
+                Builtin.of("s.*", STRINGS, StringFunctions::formatList).nulls());
     }
 
     static List<String> characters(String text) {

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /// Functions of address ranges in CIDR notation.
-final class NetworkFunctions {
+final class CidrFunctions {
     private record Prefix(BigInteger start, int length, int bits) {
         static Prefix parse(String text) {
             Given.require(
@@ -54,7 +54,7 @@ final class NetworkFunctions {
         }
     }
 
-    private NetworkFunctions() {}
+    private CidrFunctions() {}
 
     static void addTo(Map<String, Builtin> table) {
         table.put("cidrhost", Builtin.text("sn", given -> {
@@ -77,7 +77,7 @@ final class NetworkFunctions {
                         given -> Prefix.parse(given.text(0))
                                 .subnet(given.integer(1), given.number(2).toBigIntegerExact())
                                 .toString()));
-        table.put("cidrsubnets", Builtin.of("sn*", new Type.ListOf(Type.STRING), NetworkFunctions::subnets));
+        table.put("cidrsubnets", Builtin.of("sn*", new Type.ListOf(Type.STRING), CidrFunctions::subnets));
     }
 
     private static Value subnets(Given given) {
