@@ -2,10 +2,10 @@ package io.althing.tasks.node;
 
 import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
-import io.althing.tasks.wire.Codec;
 import io.althing.tasks.wire.Endpoint;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.RecordCodec;
 import io.althing.tasks.wire.Threads;
 import java.util.HashMap;
 import java.util.List;
@@ -42,15 +42,15 @@ final class ActorHost {
         this.pool = pool;
         this.store = store;
         this.background = background;
-        endpoint.on(Message.Restart.class, (from, restart) -> {
+        endpoint.on(Note.Restart.class, (from, restart) -> {
             Hosted one = hosted.get(restart.actor());
             if (one != null && one.actor.incarnation() == restart.incarnation()) {
                 stop(one, "");
             }
-            from.reply().accept(new Message.Done());
+            from.reply().accept(new Note.Done());
         });
         endpoint.on(
-                Message.ExitActor.class,
+                Note.ExitActor.class,
                 (from, exit) -> stopAll(
                         one -> one.worker != null && one.worker.address.equals(from.address()),
                         "it called Ray.exitActor()"));
@@ -89,7 +89,7 @@ final class ActorHost {
                 return;
             }
             try {
-                Message.Creation creation = Codec.decode(Message.Creation.class, bytes);
+                Note.Creation creation = RecordCodec.decode(Note.Creation.class, bytes);
                 one.claim = new WorkerPool.Claim(
                         job,
                         creation.jvmOptions(),
@@ -103,13 +103,13 @@ final class ActorHost {
         }
     }
 
-    private void construct(Hosted one, Message.Creation creation, WorkerPool.Worker worker) {
+    private void construct(Hosted one, Note.Creation creation, WorkerPool.Worker worker) {
         one.worker = worker;
         worker.onEnd = reason -> report(one, reason);
-        endpoint.ask(worker.address, new Message.Construct(one.actor, creation)).thenAccept(answer -> {
-            if (answer instanceof Message.Done) {
+        endpoint.ask(worker.address, new Note.Construct(one.actor, creation)).thenAccept(answer -> {
+            if (answer instanceof Note.Done) {
                 untilStored(() -> store.actorStarted(one.actor.spec().id(), one.actor.incarnation(), worker.address));
-            } else if (answer instanceof Message.Refused refused && refused.badArgument()) {
+            } else if (answer instanceof Note.Refused refused && refused.badArgument()) {
                 stop(one, refused.reason());
             }
         });

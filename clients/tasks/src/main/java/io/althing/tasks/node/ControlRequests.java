@@ -1,31 +1,31 @@
 package io.althing.tasks.node;
 
 import io.althing.tasks.control.ControlStore;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 
 /// The part of the control store that drivers and workers use, as messages.
 public final class ControlRequests {
     private ControlRequests() {}
 
-    /// Carries out a request, and blocks meanwhile. A failure becomes [Message.Refused].
-    public static Message execute(ControlStore store, Message request) {
+    /// Carries out a request, and blocks meanwhile. A failure becomes [Note.Refused].
+    public static Note execute(ControlStore store, Note request) {
         try {
-            if (request instanceof Message.ReadView read) {
-                return new Message.Viewed(store.view(read.afterRevision(), read.waitMillis()));
-            } else if (request instanceof Message.CreateActor create) {
+            if (request instanceof Note.ReadView read) {
+                return new Note.Viewed(store.view(read.afterRevision(), read.waitMillis()));
+            } else if (request instanceof Note.CreateActor create) {
                 store.createActor(create.spec(), create.creation());
-            } else if (request instanceof Message.StopActor stop) {
+            } else if (request instanceof Note.StopActor stop) {
                 store.actorStopped(stop.actor(), 0, false, stop.reason());
-            } else if (request instanceof Message.CreateGroup create) {
+            } else if (request instanceof Note.CreateGroup create) {
                 store.createGroup(create.spec());
-            } else if (request instanceof Message.RemoveGroup remove) {
+            } else if (request instanceof Note.RemoveGroup remove) {
                 store.removeGroup(remove.group());
             } else {
-                store.report(((Message.Report) request).report());
+                store.report(((Note.Report) request).report());
             }
-            return new Message.Done();
+            return new Note.Done();
         } catch (RuntimeException e) {
-            return new Message.Refused(String.valueOf(e.getMessage()), e instanceof IllegalArgumentException);
+            return new Note.Refused(String.valueOf(e.getMessage()), e instanceof IllegalArgumentException);
         }
     }
 }

@@ -48,7 +48,7 @@ public final class NodeMain {
             return;
         }
         String host = flags.getOrDefault("--host", "127.0.0.1");
-        Node.Options options = new Node.Options(
+        WorkerNode.Options options = new WorkerNode.Options(
                 flags.getOrDefault("--name", host),
                 host,
                 Resources.parse(flags.getOrDefault("--resources", "")),
@@ -56,7 +56,7 @@ public final class NodeMain {
                 Path.of(flags.getOrDefault("--spill-directory", System.getProperty("java.io.tmpdir"))),
                 false);
         ControlStore store = connect(address);
-        Node node = new Node(
+        WorkerNode node = new WorkerNode(
                 store, new ProcessLauncher(ProcessLauncher.entries(System.getProperty("java.class.path"))), options);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             node.close();

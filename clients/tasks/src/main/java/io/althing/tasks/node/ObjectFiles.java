@@ -3,7 +3,7 @@ package io.althing.tasks.node;
 import static java.util.Objects.requireNonNull;
 
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
 import java.io.File;
 import java.io.IOException;
@@ -49,20 +49,20 @@ public final class ObjectFiles {
         memory = Files.createTempDirectory(Files.isWritable(shared) ? shared : spillDirectory, "althing-objects-")
                 .toAbsolutePath();
         this.capacityBytes = capacityBytes > 0 ? capacityBytes : memory.toFile().getUsableSpace() / 10 * 3;
-        endpoint.on(Message.Reserve.class, (from, request) -> from.reply().accept(reserve(request)));
-        endpoint.on(Message.Delete.class, (from, request) -> delete(request.file()));
+        endpoint.on(Note.Reserve.class, (from, request) -> from.reply().accept(reserve(request)));
+        endpoint.on(Note.Delete.class, (from, request) -> delete(request.file()));
         endpoint.on(
-                Message.Write.class,
+                Note.Write.class,
                 (from, write) -> transfer(from, write.file(), path -> {
                     write(path, write.offset(), write.bytes());
-                    return new Message.Done();
+                    return new Note.Done();
                 }));
         endpoint.on(
-                Message.Read.class,
+                Note.Read.class,
                 (from, read) -> transfer(
                         from,
                         read.file(),
-                        path -> new Message.Chunk(read(path, read.offset(), Math.min(read.length(), CHUNK_BYTES)))));
+                        path -> new Note.Chunk(read(path, read.offset(), Math.min(read.length(), CHUNK_BYTES)))));
         endpoint.onLoss((peer, loss) -> List.copyOf(files.keySet()).forEach(file -> {
             if (requireNonNull(files.get(file)).owner().equals(peer)) {
                 delete(file);
@@ -111,24 +111,24 @@ public final class ObjectFiles {
         deleteDirectory(disk.toString());
     }
 
-    private Message reserve(Message.Reserve request) {
+    private Note reserve(Note.Reserve request) {
         long size = request.sizeBytes();
         boolean spilled = usedBytes + size > capacityBytes;
         collect(size);
         if (spilled && size > disk.toFile().getUsableSpace()) {
-            return new Message.Refused(
+            return new Note.Refused(
                     "its " + size + " bytes fit neither into the node's shared memory nor into " + disk, false);
         }
         Path file = (spilled ? disk : memory).resolve(Long.toString(++lastFile));
         try {
             Files.createFile(file);
         } catch (IOException e) {
-            return new Message.Refused(e.toString(), false);
+            return new Note.Refused(e.toString(), false);
         }
         usedBytes += spilled ? 0 : size;
         files.put(file.toString(), new Stored(request.owner(), size, spilled));
         endpoint.watch(request.owner());
-        return new Message.Reserved(file.toString());
+        return new Note.Reserved(file.toString());
     }
 
     /// A reference is tiny, so its owner's heap gives no reason to find out that it is garbage.
@@ -140,7 +140,7 @@ public final class ObjectFiles {
             files.values().stream()
                     .map(Stored::owner)
                     .distinct()
-                    .forEach(owner -> endpoint.send(owner, new Message.Collect()));
+                    .forEach(owner -> endpoint.send(owner, new Note.Collect()));
         }
     }
 
@@ -153,19 +153,19 @@ public final class ObjectFiles {
     }
 
     private interface Transfer {
-        Message run(Path file) throws IOException;
+        Note run(Path file) throws IOException;
     }
 
     private void transfer(Endpoint.Sender from, String file, Transfer transfer) {
         if (!files.containsKey(file)) {
-            from.reply().accept(new Message.Refused("the node does not have the object", false));
+            from.reply().accept(new Note.Refused("the node does not have the object", false));
             return;
         }
         io.execute(() -> {
             try {
                 from.reply().accept(transfer.run(Path.of(file)));
             } catch (IOException | RuntimeException e) {
-                from.reply().accept(new Message.Refused(e.toString(), false));
+                from.reply().accept(new Note.Refused(e.toString(), false));
             }
         });
     }

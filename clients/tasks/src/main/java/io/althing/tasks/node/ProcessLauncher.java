@@ -1,8 +1,8 @@
 package io.althing.tasks.node;
 
-import io.althing.tasks.control.Settings;
-import io.althing.tasks.wire.Codec;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.control.JobSettings;
+import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.RecordCodec;
 import io.althing.tasks.wire.Threads;
 import java.io.DataOutputStream;
 import java.io.File;
@@ -18,9 +18,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// Starts each worker in a JVM of its own, which ends when its standard input closes. So no worker
 /// outlives its node, even if that is killed.
-public final class ProcessLauncher implements Launcher {
+public final class ProcessLauncher implements WorkerLauncher {
     private static final List<String> LIBRARIES = List.of(
-            "io.althing.tasks.node.Node",
+            "io.althing.tasks.node.WorkerNode",
             "io.ray.api.Ray",
             "com.esotericsoftware.kryo.Kryo",
             "com.esotericsoftware.minlog.Log",
@@ -81,10 +81,10 @@ public final class ProcessLauncher implements Launcher {
     }
 
     @Override
-    public Launched launch(Message.Setup setup, List<String> jvmOptions) throws IOException {
+    public Launched launch(Note.Setup setup, List<String> jvmOptions) throws IOException {
         Set<String> classPath = new LinkedHashSet<>(withJars(setup.job().codePath()));
         classPath.addAll(runtimePath);
-        List<String> options = new ArrayList<>(new Settings(setup.job().settings()).list("ray.job.jvm-options"));
+        List<String> options = new ArrayList<>(new JobSettings(setup.job().settings()).list("ray.job.jvm-options"));
         options.addAll(jvmOptions);
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -99,7 +99,7 @@ public final class ProcessLauncher implements Launcher {
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        byte[] bytes = Codec.encode(setup);
+        byte[] bytes = RecordCodec.encode(setup);
         DataOutputStream input = new DataOutputStream(process.getOutputStream());
         input.writeInt(bytes.length);
         input.write(bytes);

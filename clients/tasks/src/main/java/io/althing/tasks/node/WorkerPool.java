@@ -2,7 +2,7 @@ package io.althing.tasks.node;
 
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,14 +27,14 @@ final class WorkerPool {
     static final class Worker {
         final int job;
         final List<String> jvmOptions;
-        final Launcher.Launched launched;
+        final WorkerLauncher.Launched launched;
         String address = "";
         boolean taken;
         boolean used;
         long sinceNanos = System.nanoTime();
         Consumer<String> onEnd = reason -> {};
 
-        Worker(int job, List<String> jvmOptions, Launcher.Launched launched) {
+        Worker(int job, List<String> jvmOptions, WorkerLauncher.Launched launched) {
             this.job = job;
             this.jvmOptions = jvmOptions;
             this.launched = launched;
@@ -76,17 +76,17 @@ final class WorkerPool {
     }
 
     private final Endpoint endpoint;
-    private final Launcher launcher;
-    private final BiFunction<Long, ControlView.Job, Message.Setup> setups;
+    private final WorkerLauncher launcher;
+    private final BiFunction<Long, ControlView.Job, Note.Setup> setups;
     private final Map<Long, Worker> workers = new LinkedHashMap<>();
     private final List<Claim> claims = new ArrayList<>();
     private long lastToken;
 
-    WorkerPool(Endpoint endpoint, Launcher launcher, BiFunction<Long, ControlView.Job, Message.Setup> setups) {
+    WorkerPool(Endpoint endpoint, WorkerLauncher launcher, BiFunction<Long, ControlView.Job, Note.Setup> setups) {
         this.endpoint = endpoint;
         this.launcher = launcher;
         this.setups = setups;
-        endpoint.on(Message.Ready.class, (from, ready) -> {
+        endpoint.on(Note.Ready.class, (from, ready) -> {
             Worker worker = workers.get(ready.token());
             if (worker != null) {
                 worker.address = from.address();
@@ -215,10 +215,10 @@ final class WorkerPool {
                     && ++kept > 1
                     && now - worker.sinceNanos > IDLE_NANOS) {
                 worker.taken = true;
-                endpoint.ask(worker.address, new Message.Retire()).thenAccept(answer -> {
-                    if (answer instanceof Message.Done) {
+                endpoint.ask(worker.address, new Note.Retire()).thenAccept(answer -> {
+                    if (answer instanceof Note.Done) {
                         worker.kill();
-                    } else if (((Message.Refused) answer).badArgument()) {
+                    } else if (((Note.Refused) answer).badArgument()) {
                         giveBack(worker);
                     }
                 });

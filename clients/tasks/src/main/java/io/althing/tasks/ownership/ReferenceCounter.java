@@ -29,10 +29,10 @@ public final class ReferenceCounter {
     /// What the counter asks its process to do.
     public interface Effects {
         /// Delivers a notice to the [#receive] of another process, later.
-        void send(String process, Notice notice, ObjectKey key);
+        void send(String process, Notice notice, OwnedKey key);
 
         /// Deletes an object that this process owns. It may call [#release].
-        void free(ObjectKey key);
+        void free(OwnedKey key);
     }
 
     private static final class Count {
@@ -46,10 +46,10 @@ public final class ReferenceCounter {
 
     private final String self;
     private final Effects effects;
-    private final Map<ObjectKey, Count> counts = new LinkedHashMap<>();
+    private final Map<OwnedKey, Count> counts = new LinkedHashMap<>();
     private final Map<String, Deque<Long>> unconfirmedByOwner = new LinkedHashMap<>();
     private final Deque<Waiter> waiters = new ArrayDeque<>();
-    private final Deque<ObjectKey> unreferenced = new ArrayDeque<>();
+    private final Deque<OwnedKey> unreferenced = new ArrayDeque<>();
     private long borrows;
 
     /// Counts for the process with the address `self`.
@@ -59,7 +59,7 @@ public final class ReferenceCounter {
     }
 
     /// Counts one more reference in this process: to a new object, or one that it has received.
-    public void acquire(ObjectKey key) {
+    public void acquire(OwnedKey key) {
         Count count = counts.get(key);
         if (count == null) {
             count = new Count();
@@ -76,7 +76,7 @@ public final class ReferenceCounter {
 
     /// Undoes one [#acquire]. It takes effect after earlier borrows are registered, because the object
     /// may be all that keeps alive the references which were read from it.
-    public void release(ObjectKey key) {
+    public void release(OwnedKey key) {
         whenRegistered(() -> {
             Count count = requireNonNull(counts.get(key), "released more often than acquired");
             count.local--;
@@ -94,7 +94,7 @@ public final class ReferenceCounter {
     }
 
     /// Takes a notice from another process.
-    public void receive(String from, Notice notice, ObjectKey key) {
+    public void receive(String from, Notice notice, OwnedKey key) {
         Count count = counts.get(key);
         switch (notice) {
             case BORROW -> {
@@ -122,7 +122,7 @@ public final class ReferenceCounter {
 
     /// Drops what a process has borrowed, and stops waiting for its answers.
     public void processDied(String process) {
-        List<ObjectKey> borrowed = new ArrayList<>();
+        List<OwnedKey> borrowed = new ArrayList<>();
         counts.forEach((key, count) -> {
             if (count.borrowers != null && count.borrowers.contains(process)) {
                 borrowed.add(key);
@@ -134,7 +134,7 @@ public final class ReferenceCounter {
     }
 
     /// The processes that hold an object which this process owns.
-    public List<String> holders(ObjectKey key) {
+    public List<String> holders(OwnedKey key) {
         List<String> holders = new ArrayList<>();
         Count count = counts.get(key);
         if (count != null && count.local > 0) {
@@ -151,14 +151,14 @@ public final class ReferenceCounter {
         return counts.size();
     }
 
-    private void forget(String borrower, ObjectKey key) {
+    private void forget(String borrower, OwnedKey key) {
         Count count = counts.get(key);
         if (count != null && count.borrowers != null && count.borrowers.remove(borrower)) {
             dropIfUnused(key, count);
         }
     }
 
-    private void dropIfUnused(ObjectKey key, Count count) {
+    private void dropIfUnused(OwnedKey key, Count count) {
         if (count.local > 0 || (count.borrowers != null && !count.borrowers.isEmpty())) {
             return;
         }

@@ -2,8 +2,8 @@ package io.althing.tasks.runtime;
 
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
-import io.althing.tasks.wire.Value;
+import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.Packed;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -128,7 +128,7 @@ final class ActorChannel implements Route {
         ControlView.Actor actor = core.directory.actor(id);
         while (!queue.isEmpty()) {
             PendingCall call = queue.element();
-            Value failed = call.failedArgument();
+            Packed failed = call.failedArgument();
             Slot missing = call.missingArgument();
             if (actor == null || actor.phase() == ControlView.Phase.DEAD) {
                 fail(queue.remove(), actor == null ? "has ended." : "has ended: " + actor.reason());
@@ -145,7 +145,7 @@ final class ActorChannel implements Route {
                         "has been unreachable at " + address + " for 30 s. Check the network between the machines.");
                 broken = !queue.isEmpty();
             } else {
-                Message.Call message = queue.remove().sendTo(address, actor.incarnation());
+                Note.Call message = queue.remove().sendTo(address, actor.incarnation());
                 if (sent.isEmpty()) {
                     core.endpoint.send(address, message);
                 } else {

@@ -2,10 +2,10 @@ package io.althing.tasks.runtime;
 
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.serial.Functions;
-import io.althing.tasks.wire.Codec;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
-import io.althing.tasks.wire.Value;
+import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.Packed;
+import io.althing.tasks.wire.RecordCodec;
 import io.ray.api.ActorHandle;
 import io.ray.api.ObjectRef;
 import io.ray.api.concurrencygroup.ConcurrencyGroup;
@@ -34,9 +34,9 @@ final class Actors implements ParallelActorContext {
     private static final int ARGUMENT_BYTES_MAX = 8 << 10;
 
     /// A concurrency group that a program has built.
-    record BuiltGroup(Message.Lane lane) implements ConcurrencyGroup {}
+    record BuiltGroup(Note.Lane lane) implements ConcurrencyGroup {}
 
-    private record Parallel<A>(Handle<A> handle, int parallelism) implements ParallelActorHandle<A>, Serializable {
+    private record Parallel<A>(ActorRef<A> handle, int parallelism) implements ParallelActorHandle<A>, Serializable {
         @Override
         public ParallelActorInstance<A> getInstance(int index) {
             return new ParallelActorInstance<>(this, Objects.checkIndex(index, parallelism));
@@ -53,7 +53,7 @@ final class Actors implements ParallelActorContext {
         }
     }
 
-    static <T> Handle<T> create(
+    static <T> ActorRef<T> create(
             RayFunc factory, @Nullable Object[] arguments, ActorCreationOptions options, int instances) {
         Core core = Core.current();
         if (options.isAsync) {
@@ -62,42 +62,41 @@ final class Actors implements ParallelActorContext {
         Functions.Named function = Functions.name(factory);
         ControlView.ActorSpec spec = spec(core, function, options);
         List<Ref<?>> held = new ArrayList<>();
-        List<Message.Argument> encoded = new ArrayList<>();
+        List<Note.Argument> encoded = new ArrayList<>();
         for (PendingCall.Parameter parameter : core.calls.parameters(function, arguments, ARGUMENT_BYTES_MAX, held)) {
-            encoded.add(
-                    new Message.Argument(parameter.slot() == null ? null : parameter.slot().key, parameter.value()));
+            encoded.add(new Note.Argument(parameter.slot() == null ? null : parameter.slot().key, parameter.value()));
         }
-        List<Message.Lane> lanes = new ArrayList<>();
+        List<Note.Lane> lanes = new ArrayList<>();
         for (ConcurrencyGroup group :
                 Objects.requireNonNullElse(options.concurrencyGroups, List.<ConcurrencyGroup>of())) {
             lanes.add(((BuiltGroup) group).lane());
         }
         // The anchor's value holds the arguments, which each restart needs.
-        Value value = Value.inline(
-                Value.Format.BYTES,
+        Packed value = Packed.inline(
+                Packed.Format.BYTES,
                 new byte[0],
                 held.stream().map(ref -> ref.slot.key).toList());
         Ref<?> anchor = core.data.own(new ObjectData.Encoded(value, held), function.callSite());
-        Message.Creation creation = new Message.Creation(
-                new Message.Call(anchor.slot.key.number(), function.id(), encoded, 0, ""),
+        Note.Creation creation = new Note.Creation(
+                new Note.Call(anchor.slot.key.number(), function.id(), encoded, 0, ""),
                 function.callSite(),
                 Math.max(1, options.maxConcurrency),
                 instances,
                 lanes,
                 Objects.requireNonNullElse(options.jvmOptions, List.of()));
-        core.directory.request(new Message.CreateActor(spec, Codec.encode(creation)));
+        core.directory.request(new Note.CreateActor(spec, RecordCodec.encode(creation)));
         core.directory.follow();
         boolean counted = spec.name().isEmpty() && !spec.detached();
         synchronized (core.endpoint) {
             if (counted) {
-                anchor.slot.onFree = () -> core.directory.requestLater(
-                        new Message.StopActor(spec.id(), "no handle refers to it any more"));
+                anchor.slot.onFree = () ->
+                        core.directory.requestLater(new Note.StopActor(spec.id(), "no handle refers to it any more"));
             } else if (!held.isEmpty()) {
                 core.objects.counter.acquire(anchor.slot.key);
             }
             Reference.reachabilityFence(anchor);
         }
-        return new Handle<>(spec, counted ? anchor : null);
+        return new ActorRef<>(spec, counted ? anchor : null);
     }
 
     private static ControlView.ActorSpec spec(Core core, Functions.Named function, ActorCreationOptions options) {
@@ -123,7 +122,7 @@ final class Actors implements ParallelActorContext {
                 options.maxPendingCalls);
     }
 
-    static Ref<Object> call(Handle<?> actor, RayFunc method, @Nullable Object[] arguments, String name, String lane) {
+    static Ref<Object> call(ActorRef<?> actor, RayFunc method, @Nullable Object[] arguments, String name, String lane) {
         Core core = Core.current();
         // After this, an actor that the directory lacks has ended.
         if (core.directory.actor(actor.id) == null) {
@@ -132,28 +131,28 @@ final class Actors implements ParallelActorContext {
         return core.calls.submit(method, arguments, name, null, actor, lane);
     }
 
-    static Optional<Handle<?>> find(String name, String namespace) {
+    static Optional<ActorRef<?>> find(String name, String namespace) {
         return Core.current().directory.refresh().actors().stream()
                 .filter(actor -> actor.phase() != ControlView.Phase.DEAD
                         && !name.isEmpty()
                         && actor.spec().name().equals(name)
                         && actor.spec().namespace().equals(namespace))
                 .findFirst()
-                .map(actor -> new Handle<>(actor.spec(), null));
+                .map(actor -> new ActorRef<>(actor.spec(), null));
     }
 
-    static void kill(Handle<?> handle, boolean noRestart) {
+    static void kill(ActorRef<?> handle, boolean noRestart) {
         Core core = Core.current();
         if (noRestart) {
-            core.directory.request(new Message.StopActor(handle.id, "it was killed at " + Functions.callSite()));
+            core.directory.request(new Note.StopActor(handle.id, "it was killed at " + Functions.callSite()));
         }
         ControlView view = core.directory.refresh();
         ControlView.Actor actor = view.actor(handle.id).orElse(null);
         for (ControlView.Node node : view.nodes()) {
             // Only the node knows when the process has ended, so only it may cause a restart.
             if (actor != null && !noRestart && actor.node().equals(node.id())) {
-                if (core.ask(node.address(), new Message.Restart(handle.id, actor.incarnation()))
-                        instanceof Message.Refused refused) {
+                if (core.ask(node.address(), new Note.Restart(handle.id, actor.incarnation()))
+                        instanceof Note.Refused refused) {
                     throw new RayException("The actor could not be killed: " + refused.reason() + ".");
                 }
                 synchronized (core.endpoint) {
@@ -167,7 +166,7 @@ final class Actors implements ParallelActorContext {
     public <A> ParallelActorHandle<A> createParallelActorExecutor(int parallelism, RayFuncR<A> factory) {
         List<ConcurrencyGroup> groups = new ArrayList<>();
         for (int i = 0; i < parallelism; i++) {
-            groups.add(new BuiltGroup(new Message.Lane(Integer.toString(i), 1, List.of())));
+            groups.add(new BuiltGroup(new Note.Lane(Integer.toString(i), 1, List.of())));
         }
         ActorCreationOptions options =
                 new ActorCreationOptions.Builder().setConcurrencyGroups(groups).build();
@@ -177,6 +176,6 @@ final class Actors implements ParallelActorContext {
     @Override
     @SuppressWarnings("unchecked") // Ray's API types the reference by the method's result.
     public <A, R> ObjectRef<R> submitTask(ParallelActorHandle<A> actor, int index, RayFunc method, Object[] arguments) {
-        return (ObjectRef<R>) call((Handle<?>) actor.getHandle(), method, arguments, "", Integer.toString(index));
+        return (ObjectRef<R>) call((ActorRef<?>) actor.getHandle(), method, arguments, "", Integer.toString(index));
     }
 }

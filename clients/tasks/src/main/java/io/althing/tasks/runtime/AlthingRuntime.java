@@ -3,7 +3,7 @@ package io.althing.tasks.runtime;
 import static java.util.Objects.requireNonNull;
 
 import io.althing.tasks.serial.Functions;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import io.ray.api.ActorHandle;
 import io.ray.api.BaseActorHandle;
 import io.ray.api.CppActorHandle;
@@ -141,7 +141,7 @@ public final class AlthingRuntime implements RayRuntime {
 
     @Override
     public <T extends BaseActorHandle> T getActorHandle(ActorId id) {
-        return (T) new Handle<>(
+        return (T) new ActorRef<>(
                 Core.current()
                         .directory
                         .refresh()
@@ -158,7 +158,7 @@ public final class AlthingRuntime implements RayRuntime {
 
     @Override
     public void killActor(BaseActorHandle actor, boolean noRestart) {
-        Actors.kill((Handle<?>) actor, noRestart);
+        Actors.kill((ActorRef<?>) actor, noRestart);
     }
 
     @Override
@@ -186,7 +186,7 @@ public final class AlthingRuntime implements RayRuntime {
     @Override
     public ObjectRef callActor(ActorHandle<?> actor, RayFunc method, Object[] arguments, CallOptions options) {
         return Actors.call(
-                (Handle<?>) actor,
+                (ActorRef<?>) actor,
                 method,
                 arguments,
                 Objects.requireNonNullElse(options.name, ""),
@@ -280,7 +280,7 @@ public final class AlthingRuntime implements RayRuntime {
 
     @Override
     public void removePlacementGroup(PlacementGroupId id) {
-        Core.current().directory.request(new Message.RemoveGroup(Group.hex(id)));
+        Core.current().directory.request(new Note.RemoveGroup(Group.hex(id)));
         Core.current().directory.refresh();
     }
 
@@ -291,7 +291,7 @@ public final class AlthingRuntime implements RayRuntime {
 
     @Override
     public ConcurrencyGroup createConcurrencyGroup(String name, int threads, List<RayFunc> methods) {
-        return new Actors.BuiltGroup(new Message.Lane(
+        return new Actors.BuiltGroup(new Note.Lane(
                 name,
                 threads,
                 methods.stream().map(method -> Functions.name(method).id()).toList()));

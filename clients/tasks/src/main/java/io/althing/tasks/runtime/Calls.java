@@ -3,11 +3,11 @@ package io.althing.tasks.runtime;
 import static java.util.Objects.requireNonNull;
 
 import io.althing.tasks.control.ControlView;
-import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.serial.Functions;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
-import io.althing.tasks.wire.Value;
+import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.Packed;
 import io.ray.api.ObjectRef;
 import io.ray.api.exception.PendingCallsLimitExceededException;
 import io.ray.api.function.RayFunc;
@@ -45,14 +45,13 @@ final class Calls {
         endpoint = core.endpoint;
         pendingMax = core.settings.number("althing.tasks.max-pending");
         taskRetries = (int) core.settings.number("althing.tasks.max-retries");
-        endpoint.on(Message.Result.class, this::received);
-        endpoint.on(Message.Granted.class, (from, granted) -> eachQueue(queue -> queue.granted(granted)));
-        endpoint.on(Message.Busy.class, (from, busy) -> eachQueue(queue -> queue.busy(busy.lease())));
-        endpoint.on(Message.Denied.class, (from, denied) -> eachQueue(queue -> queue.denied(denied)));
-        endpoint.on(Message.Wanted.class, (from, wanted) -> eachQueue(queue -> queue.wanted(wanted.lease())));
+        endpoint.on(Note.Result.class, this::received);
+        endpoint.on(Note.Granted.class, (from, granted) -> eachQueue(queue -> queue.granted(granted)));
+        endpoint.on(Note.Busy.class, (from, busy) -> eachQueue(queue -> queue.busy(busy.lease())));
+        endpoint.on(Note.Denied.class, (from, denied) -> eachQueue(queue -> queue.denied(denied)));
+        endpoint.on(Note.Wanted.class, (from, wanted) -> eachQueue(queue -> queue.wanted(wanted.lease())));
         endpoint.on(
-                Message.Stolen.class,
-                (from, stolen) -> eachQueue(queue -> queue.stolen(from.address(), stolen.calls())));
+                Note.Stolen.class, (from, stolen) -> eachQueue(queue -> queue.stolen(from.address(), stolen.calls())));
         endpoint.onLoss((peer, loss) -> routes().forEach(route -> route.lost(peer, loss)));
         endpoint.onTick(() -> {
             List.copyOf(queues.keySet()).forEach(key -> tick(queues, key));
@@ -87,7 +86,7 @@ final class Calls {
     }
 
     /// Counts references until their keys, which go into `pins`, are released.
-    void pin(List<Ref<?>> held, List<ObjectKey> pins) {
+    void pin(List<Ref<?>> held, List<OwnedKey> pins) {
         for (Ref<?> ref : held) {
             core.objects.counter.acquire(ref.slot.key);
             pins.add(ref.slot.key);
@@ -100,7 +99,7 @@ final class Calls {
             @Nullable Object[] arguments,
             String name,
             ControlView.@Nullable Demand demand,
-            @Nullable Handle<?> actor,
+            @Nullable ActorRef<?> actor,
             String lane) {
         Functions.Named function = Functions.name(func);
         List<Ref<?>> held = new ArrayList<>(0);
@@ -160,7 +159,7 @@ final class Calls {
         finish(call, failure.after(call.describe() + " failed: ").toValue(), System.currentTimeMillis() * 1000, 0);
     }
 
-    void finish(PendingCall call, Value value, long startMicros, long durationMicros) {
+    void finish(PendingCall call, Packed value, long startMicros, long durationMicros) {
         if (pending.remove(call.id()) == null) {
             return;
         }
@@ -203,7 +202,7 @@ final class Calls {
     private void keepLineage(PendingCall call) {
         call.lineageBytes = 256;
         for (PendingCall.Parameter parameter : call.parameters) {
-            Value value = parameter.slot() == null ? parameter.value() : parameter.slot().value;
+            Packed value = parameter.slot() == null ? parameter.value() : parameter.slot().value;
             call.lineageBytes += value == null ? 0 : value.sizeBytes();
         }
         lineage.add(call);
@@ -215,7 +214,7 @@ final class Calls {
 
     private void unpin(PendingCall call) {
         call.result.call = null;
-        for (ObjectKey key : call.pins) {
+        for (OwnedKey key : call.pins) {
             core.objects.counter.release(key);
         }
     }
@@ -230,7 +229,7 @@ final class Calls {
         while (!resolvable.isEmpty()) {
             PendingCall call = resolvable.element();
             Slot missing = call.missingArgument();
-            Value failed = call.failedArgument();
+            Packed failed = call.failedArgument();
             try {
                 if (failed != null) {
                     finish(call, failed, System.currentTimeMillis() * 1000, 0);
@@ -248,7 +247,7 @@ final class Calls {
     private TaskQueue queue(PendingCall call) {
         Map<String, Long> bytesByNode = new HashMap<>();
         for (PendingCall.Parameter parameter : call.parameters) {
-            Value value = parameter.slot() == null ? null : parameter.slot().value;
+            Packed value = parameter.slot() == null ? null : parameter.slot().value;
             if (value != null && value.isStored()) {
                 bytesByNode.merge(value.node(), value.sizeBytes(), Long::sum);
             }
@@ -267,12 +266,12 @@ final class Calls {
         return queue;
     }
 
-    private void received(Endpoint.Sender from, Message.Result result) {
+    private void received(Endpoint.Sender from, Note.Result result) {
         PendingCall call = pending.get(result.id());
         if (call != null && call.route != null && call.worker.equals(from.address())) {
             Route route = call.route;
             route.answered(call, result.durationMicros());
-            Value value = result.value();
+            Packed value = result.value();
             if (value.isFailure()) {
                 value = Failure.from(value)
                         .after(call.describe() + " failed in the worker " + call.worker + ": ")
@@ -282,7 +281,7 @@ final class Calls {
             route.pump();
         }
         if (!result.value().nested().isEmpty()) {
-            core.objects.counter.whenRegistered(() -> from.reply().accept(new Message.Done()));
+            core.objects.counter.whenRegistered(() -> from.reply().accept(new Note.Done()));
         }
     }
 

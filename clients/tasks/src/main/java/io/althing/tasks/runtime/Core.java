@@ -2,13 +2,13 @@ package io.althing.tasks.runtime;
 
 import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
-import io.althing.tasks.control.Settings;
+import io.althing.tasks.control.JobSettings;
 import io.althing.tasks.node.ProcessLauncher;
 import io.althing.tasks.serial.AllowList;
 import io.althing.tasks.serial.Functions;
-import io.althing.tasks.serial.Values;
+import io.althing.tasks.serial.Marshaller;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
 import io.ray.api.exception.RayException;
 import java.util.List;
@@ -32,11 +32,11 @@ public final class Core {
 
     final Endpoint endpoint;
     final ControlView.Job job;
-    final Settings settings;
+    final JobSettings settings;
     final Mode mode;
     final ControlView.@Nullable Node node;
     final Functions functions;
-    final Values values;
+    final Marshaller values;
     final Directory directory;
     final ObjectTable objects;
     final ObjectData data;
@@ -57,7 +57,7 @@ public final class Core {
         this.job = job;
         this.mode = mode;
         this.node = node;
-        settings = new Settings(job.settings());
+        settings = new JobSettings(job.settings());
         endpoint =
                 new Endpoint(host, secret, mode == Mode.CLUSTER ? settings.number("althing.tasks.silence-millis") : 0);
         boolean isWorkerProcess = store == null && mode != Mode.THREADS;
@@ -66,7 +66,7 @@ public final class Core {
                 isWorkerProcess ? ProcessLauncher.withJars(job.codePath()) : List.of(),
                 settings.text("althing.tasks.allowed-classes"));
         functions = new Functions(allowList);
-        values = new Values(allowList);
+        values = new Marshaller(allowList);
         directory = new Directory(this, store);
         objects = new ObjectTable(this);
         data = new ObjectData(this);
@@ -108,7 +108,7 @@ public final class Core {
     }
 
     /// Asks another process and waits for the answer. The caller must not hold the lock.
-    Message ask(String peer, Message question) {
+    Note ask(String peer, Note question) {
         try {
             return endpoint.ask(peer, question).get();
         } catch (InterruptedException e) {

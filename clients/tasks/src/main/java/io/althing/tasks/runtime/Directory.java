@@ -4,7 +4,7 @@ import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.node.ControlRequests;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
 import io.ray.api.exception.RayException;
 import java.util.HashMap;
@@ -40,11 +40,11 @@ final class Directory {
     }
 
     /// Sends a request to the control store and waits. The caller must not hold the lock.
-    Message request(Message request) {
-        Message answer = store != null
+    Note request(Note request) {
+        Note answer = store != null
                 ? ControlRequests.execute(store, request)
-                : core.ask(core.nodeAddress(), new Message.Control(request));
-        if (answer instanceof Message.Refused refused) {
+                : core.ask(core.nodeAddress(), new Note.Control(request));
+        if (answer instanceof Note.Refused refused) {
             throw refused.badArgument()
                     ? new IllegalArgumentException(refused.reason())
                     : new RayException("The control store did not answer: " + refused.reason());
@@ -53,12 +53,12 @@ final class Directory {
     }
 
     /// Sends a request in the background. If it fails, the end of the job has the same effect.
-    void requestLater(Message request) {
+    void requestLater(Note request) {
         core.background.execute(() -> {
             try {
                 request(request);
             } catch (RuntimeException e) {
-                if (!core.endpoint.isClosed() && !(request instanceof Message.Report)) {
+                if (!core.endpoint.isClosed() && !(request instanceof Note.Report)) {
                     Log.warn(String.valueOf(e.getMessage()));
                 }
             }
@@ -104,7 +104,7 @@ final class Directory {
     }
 
     private ControlView read(long afterRevision, long waitMillis) {
-        ControlView next = ((Message.Viewed) request(new Message.ReadView(afterRevision, waitMillis))).view();
+        ControlView next = ((Note.Viewed) request(new Note.ReadView(afterRevision, waitMillis))).view();
         synchronized (core.endpoint) {
             if (next.revision() > view.revision()) {
                 Map<String, ControlView.Actor> byId = new HashMap<>();

@@ -2,16 +2,16 @@ package io.althing.tasks.runtime;
 
 import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
+import io.althing.tasks.control.JobSettings;
 import io.althing.tasks.control.MemoryControlStore;
 import io.althing.tasks.control.Resources;
-import io.althing.tasks.control.Settings;
 import io.althing.tasks.node.ControlRequests;
-import io.althing.tasks.node.Node;
 import io.althing.tasks.node.NodeMain;
 import io.althing.tasks.node.ProcessLauncher;
+import io.althing.tasks.node.WorkerNode;
 import io.althing.tasks.wire.Endpoint;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -32,10 +32,10 @@ final class Driver {
     private static final String LOOPBACK = "127.0.0.1";
 
     private final ControlStore store;
-    private final @Nullable Node node;
+    private final @Nullable WorkerNode node;
     private final Core core;
 
-    private Driver(ControlStore store, @Nullable Node node, Core core) {
+    private Driver(ControlStore store, @Nullable WorkerNode node, Core core) {
         this.store = store;
         this.node = node;
         this.core = core;
@@ -47,8 +47,7 @@ final class Driver {
         ClassLoader loader = Objects.requireNonNullElse(
                 Thread.currentThread().getContextClassLoader(), Driver.class.getClassLoader());
         if (loader.getResource("ray.conf") != null || properties.containsKey("ray.config-file")) {
-            Log.warn(
-                    "Althing's runtime does not read ray.conf. Pass its settings as system properties, such as -Dray.address.");
+            Log.warn("Althing's runtime does not read ray.conf. Pass its settings as system properties.");
         }
         String mode = properties.getProperty("ray.run-mode", "CLUSTER");
         if (!List.of("CLUSTER", "LOCAL", "SINGLE_PROCESS").contains(mode)) {
@@ -66,7 +65,7 @@ final class Driver {
             ControlView.Job job = store.startJob(
                     namespace.isEmpty() ? Endpoint.randomHex(16) : namespace,
                     ProcessLauncher.entries(path.isEmpty() ? properties.getProperty("java.class.path", "") : path),
-                    Settings.ofJob(properties));
+                    JobSettings.ofJob(properties));
             return store instanceof MemoryControlStore
                     ? alone(properties, store, job, threads, loader)
                     : join(properties, store, job, loader);
@@ -82,14 +81,14 @@ final class Driver {
     private static Driver alone(
             Properties properties, ControlStore store, ControlView.Job job, boolean threads, ClassLoader loader)
             throws IOException {
-        Node.Options options = new Node.Options(
+        WorkerNode.Options options = new WorkerNode.Options(
                 "local",
                 LOOPBACK,
                 resources(properties),
                 Long.parseLong(properties.getProperty("althing.tasks.memory-bytes", "0")),
                 Path.of(properties.getProperty("althing.tasks.spill-directory", System.getProperty("java.io.tmpdir"))),
                 true);
-        Node node = new Node(
+        WorkerNode node = new WorkerNode(
                 store,
                 threads ? WorkerMain.inThreads(loader) : new ProcessLauncher(ProcessLauncher.libraries()),
                 options);
@@ -159,7 +158,7 @@ final class Driver {
         Map<String, String> all = new HashMap<>();
         properties.stringPropertyNames().forEach(name -> all.put(name, properties.getProperty(name)));
         List<String> pairs = new ArrayList<>();
-        for (String flag : new Settings(all).list("ray.head-args")) {
+        for (String flag : new JobSettings(all).list("ray.head-args")) {
             String value = flag.substring(flag.indexOf('=') + 1);
             if (flag.startsWith("--num-cpus=")) {
                 pairs.add("CPU=" + value);
@@ -174,7 +173,7 @@ final class Driver {
     }
 
     void stop() {
-        Optional<Message> report;
+        Optional<Note> report;
         synchronized (core.endpoint) {
             report = core.monitor.report();
         }

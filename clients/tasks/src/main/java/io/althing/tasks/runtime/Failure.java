@@ -2,9 +2,9 @@ package io.althing.tasks.runtime;
 
 import io.althing.tasks.error.ActorDiedException;
 import io.althing.tasks.error.OwnerDiedException;
-import io.althing.tasks.serial.Values;
-import io.althing.tasks.wire.Codec;
-import io.althing.tasks.wire.Value;
+import io.althing.tasks.serial.Marshaller;
+import io.althing.tasks.wire.Packed;
+import io.althing.tasks.wire.RecordCodec;
 import io.ray.api.exception.RayException;
 import io.ray.api.exception.RayTaskException;
 import io.ray.api.exception.RayWorkerException;
@@ -30,11 +30,11 @@ record Failure(Kind kind, String text, String actor, byte[] cause) {
 
     private static final int TRACE_CHARACTERS_MAX = 16_000;
 
-    static Value of(Kind kind, String text) {
+    static Packed of(Kind kind, String text) {
         return new Failure(kind, text, "", new byte[0]).toValue();
     }
 
-    static Value thrown(Values values, Throwable thrown) {
+    static Packed thrown(Marshaller values, Throwable thrown) {
         byte[] cause;
         try {
             cause = values.write(thrown);
@@ -56,12 +56,12 @@ record Failure(Kind kind, String text, String actor, byte[] cause) {
         return trace.toString().substring(0, Math.min(trace.getBuffer().length(), TRACE_CHARACTERS_MAX));
     }
 
-    static Failure from(Value value) {
-        return Codec.decode(Failure.class, value.bytes());
+    static Failure from(Packed value) {
+        return RecordCodec.decode(Failure.class, value.bytes());
     }
 
-    Value toValue() {
-        return Value.inline(Value.Format.FAILURE, Codec.encode(this), List.of());
+    Packed toValue() {
+        return Packed.inline(Packed.Format.FAILURE, RecordCodec.encode(this), List.of());
     }
 
     Failure after(String beginning) {
@@ -72,7 +72,7 @@ record Failure(Kind kind, String text, String actor, byte[] cause) {
         return text.lines().findFirst().orElse("");
     }
 
-    RayException toException(Values values) {
+    RayException toException(Marshaller values) {
         return switch (kind) {
             case TASK -> taskException(values);
             case WORKER -> new RayWorkerException(text);
@@ -84,7 +84,7 @@ record Failure(Kind kind, String text, String actor, byte[] cause) {
         };
     }
 
-    private RayException taskException(Values values) {
+    private RayException taskException(Marshaller values) {
         Throwable thrown;
         try {
             thrown = cause.length == 0 ? null : (Throwable) values.read(cause);

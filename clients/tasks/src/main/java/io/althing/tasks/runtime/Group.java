@@ -3,7 +3,7 @@ package io.althing.tasks.runtime;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.control.Resources;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import io.ray.api.exception.RayException;
 import io.ray.api.id.PlacementGroupId;
 import io.ray.api.options.PlacementGroupCreationOptions;
@@ -57,7 +57,7 @@ record Group(
                 Objects.requireNonNullElse(options.name, ""),
                 options.strategy.name(),
                 options.bundles.stream().map(Map::copyOf).toList());
-        core.directory.request(new Message.CreateGroup(spec));
+        core.directory.request(new Note.CreateGroup(spec));
         return of(core.directory.refresh().group(spec.id()).orElseThrow());
     }
 

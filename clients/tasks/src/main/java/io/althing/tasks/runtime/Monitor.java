@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.control.ProcessReport;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.Packed;
 import io.althing.tasks.wire.Threads;
-import io.althing.tasks.wire.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,7 +60,7 @@ final class Monitor {
                         .toList();
     }
 
-    void ended(PendingCall call, Value value, long startMicros, long durationMicros) {
+    void ended(PendingCall call, Packed value, long startMicros, long durationMicros) {
         String error = "";
         if (value.isFailure()) {
             failed++;
@@ -91,7 +91,7 @@ final class Monitor {
     }
 
     /// What the process has to tell, if anything.
-    Optional<Message> report() {
+    Optional<Note> report() {
         boolean hasContent = !events.isEmpty() || !core.calls.pending.isEmpty() || !core.objects.owned.isEmpty();
         if (core.mode != Core.Mode.CLUSTER || !(hasContent || hadContent)) {
             return Optional.empty();
@@ -113,7 +113,7 @@ final class Monitor {
                         slot -> -requireNonNull(slot.value).sizeBytes()))
                 .limit(ITEMS_MAX)
                 .forEach(slot -> {
-                    Value value = requireNonNull(slot.value);
+                    Packed value = requireNonNull(slot.value);
                     objects.add(new ProcessReport.OwnedObject(
                             slot.key.toString(),
                             value.sizeBytes(),
@@ -121,7 +121,7 @@ final class Monitor {
                             slot.callSite,
                             core.objects.counter.holders(slot.key)));
                 });
-        return Optional.of(new Message.Report(new ProcessReport(
+        return Optional.of(new Note.Report(new ProcessReport(
                 core.job.id(),
                 core.endpoint.address(),
                 finished,

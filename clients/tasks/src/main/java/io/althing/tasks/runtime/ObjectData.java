@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.node.ObjectFiles;
-import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
-import io.althing.tasks.wire.Value;
+import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.Packed;
 import io.ray.api.ObjectRef;
 import io.ray.api.exception.RayException;
 import io.ray.api.exception.RayTimeoutException;
@@ -33,7 +33,7 @@ final class ObjectData {
     static final int INLINE_BYTES_MAX = 100 << 10;
 
     /// A serialised value. `refs` keeps the references in it alive until something else counts them.
-    record Encoded(Value value, List<Ref<?>> refs) {}
+    record Encoded(Packed value, List<Ref<?>> refs) {}
 
     private final Core core;
     private final Endpoint endpoint;
@@ -50,7 +50,7 @@ final class ObjectData {
         if (object instanceof byte[] bytes) {
             return new Encoded(
                     place(
-                            Value.Format.BYTES,
+                            Packed.Format.BYTES,
                             bytes.length > INLINE_BYTES_MAX ? bytes : bytes.clone(),
                             List.of(),
                             owner),
@@ -66,10 +66,10 @@ final class ObjectData {
         } finally {
             Ref.COLLECTED.set(null);
         }
-        List<ObjectKey> nested = refs.isEmpty()
+        List<OwnedKey> nested = refs.isEmpty()
                 ? List.of()
                 : refs.stream().map(ref -> ref.slot.key).toList();
-        return new Encoded(place(Value.Format.OBJECT, bytes, nested, owner), refs);
+        return new Encoded(place(Packed.Format.OBJECT, bytes, nested, owner), refs);
     }
 
     /// Makes an object of this process from a value that was encoded for it.
@@ -86,13 +86,13 @@ final class ObjectData {
     ///
     /// @throws IOException if its file is lost
     @Nullable
-    Object decode(Value value) throws IOException {
+    Object decode(Packed value) throws IOException {
         if (value.isFailure()) {
             throw Failure.from(value).toException(core.values);
         }
         try {
             byte[] bytes = value.isStored() ? fetch(value) : value.bytes();
-            if (value.format() == Value.Format.BYTES) {
+            if (value.format() == Packed.Format.BYTES) {
                 return value.isStored() ? bytes : bytes.clone();
             }
             return core.values.read(bytes);
@@ -113,7 +113,7 @@ final class ObjectData {
         List<Ref<?>> refs = local(references);
         await(refs, refs.size(), true, timeoutMillis);
         for (Ref<?> ref : refs) {
-            Value value = ref.slot.value;
+            Packed value = ref.slot.value;
             if (value != null && value.isFailure()) {
                 throw Failure.from(value).toException(core.values);
             }
@@ -195,7 +195,7 @@ final class ObjectData {
 
     private @Nullable Object read(Ref<?> ref, long startNanos, long timeoutMillis) {
         while (true) {
-            Value value = ref.slot.value;
+            Packed value = ref.slot.value;
             if (value == null) {
                 long leftMillis = timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
                 if (timeoutMillis >= 0 && leftMillis <= 0) {
@@ -219,14 +219,14 @@ final class ObjectData {
         }
     }
 
-    private Value place(Value.Format format, byte[] bytes, List<ObjectKey> nested, String owner) {
+    private Packed place(Packed.Format format, byte[] bytes, List<OwnedKey> nested, String owner) {
         if (bytes.length <= INLINE_BYTES_MAX) {
-            return Value.inline(format, bytes, nested);
+            return Packed.inline(format, bytes, nested);
         }
         String problem = "the cluster has no node";
         if (core.node != null) {
             try {
-                return new Value(
+                return new Packed(
                         format,
                         new byte[0],
                         core.nodeAddress(),
@@ -239,7 +239,7 @@ final class ObjectData {
         }
         for (ControlView.Node node : core.directory.refresh().nodes()) {
             try {
-                return new Value(
+                return new Packed(
                         format, new byte[0], node.address(), store(node.address(), bytes, owner), bytes.length, nested);
             } catch (IOException e) {
                 problem = String.valueOf(e.getMessage());
@@ -249,7 +249,7 @@ final class ObjectData {
     }
 
     private String store(String node, byte[] bytes, String owner) throws IOException {
-        String file = ((Message.Reserved) askNode(node, new Message.Reserve(owner, bytes.length))).file();
+        String file = ((Note.Reserved) askNode(node, new Note.Reserve(owner, bytes.length))).file();
         try {
             if (node.equals(core.nodeAddress())) {
                 ObjectFiles.write(Path.of(file), 0, bytes);
@@ -257,31 +257,31 @@ final class ObjectData {
             }
             for (long offset = 0; offset < bytes.length; offset += ObjectFiles.CHUNK_BYTES) {
                 int end = (int) Math.min(bytes.length, offset + ObjectFiles.CHUNK_BYTES);
-                askNode(node, new Message.Write(file, offset, Arrays.copyOfRange(bytes, (int) offset, end)));
+                askNode(node, new Note.Write(file, offset, Arrays.copyOfRange(bytes, (int) offset, end)));
             }
             return file;
         } catch (IOException e) {
-            endpoint.send(node, new Message.Delete(file));
+            endpoint.send(node, new Note.Delete(file));
             throw e;
         }
     }
 
-    private byte[] fetch(Value value) throws IOException {
+    private byte[] fetch(Packed value) throws IOException {
         int size = Math.toIntExact(value.sizeBytes());
         if (value.node().equals(core.nodeAddress())) {
             return ObjectFiles.read(Path.of(value.file()), 0, size);
         }
         ByteBuffer bytes = ByteBuffer.allocate(size);
         while (bytes.hasRemaining()) {
-            Message.Read read = new Message.Read(value.file(), bytes.position(), bytes.remaining());
-            bytes.put(((Message.Chunk) askNode(value.node(), read)).bytes());
+            Note.Read read = new Note.Read(value.file(), bytes.position(), bytes.remaining());
+            bytes.put(((Note.Chunk) askNode(value.node(), read)).bytes());
         }
         return bytes.array();
     }
 
-    private Message askNode(String node, Message question) throws IOException {
-        Message answer = core.ask(node, question);
-        if (answer instanceof Message.Refused refused) {
+    private Note askNode(String node, Note question) throws IOException {
+        Note answer = core.ask(node, question);
+        if (answer instanceof Note.Refused refused) {
             throw new IOException(refused.reason());
         }
         return answer;

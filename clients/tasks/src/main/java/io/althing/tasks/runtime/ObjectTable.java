@@ -2,11 +2,11 @@ package io.althing.tasks.runtime;
 
 import static java.util.Objects.requireNonNull;
 
-import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.ownership.ReferenceCounter;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
-import io.althing.tasks.wire.Value;
+import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.Packed;
 import io.ray.api.ObjectRef;
 import io.ray.api.exception.RayException;
 import java.lang.ref.Cleaner;
@@ -21,7 +21,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
     private static final Cleaner CLEANER = Cleaner.create();
 
     final ReferenceCounter counter;
-    final Map<ObjectKey, Slot> owned = new LinkedHashMap<>();
+    final Map<OwnedKey, Slot> owned = new LinkedHashMap<>();
     long ownedBytes;
     private final Core core;
     private final Endpoint endpoint;
@@ -31,10 +31,10 @@ final class ObjectTable implements ReferenceCounter.Effects {
         this.core = core;
         endpoint = core.endpoint;
         counter = new ReferenceCounter(endpoint.address(), this);
-        endpoint.on(Message.Count.class, (from, count) -> counter.receive(from.address(), count.notice(), count.key()));
-        endpoint.on(Message.Locate.class, this::locate);
-        endpoint.on(Message.Discard.class, (from, discard) -> discard(discard.key()));
-        endpoint.on(Message.Collect.class, (from, collect) -> core.background.execute(System::gc));
+        endpoint.on(Note.Count.class, (from, count) -> counter.receive(from.address(), count.notice(), count.key()));
+        endpoint.on(Note.Locate.class, this::locate);
+        endpoint.on(Note.Discard.class, (from, discard) -> discard(discard.key()));
+        endpoint.on(Note.Collect.class, (from, collect) -> core.background.execute(System::gc));
         endpoint.onLoss((peer, loss) -> counter.processDied(peer));
     }
 
@@ -43,14 +43,14 @@ final class ObjectTable implements ReferenceCounter.Effects {
         if (endpoint.isClosed()) {
             throw new RayException("The runtime has been shut down.");
         }
-        Slot slot = new Slot(new ObjectKey(endpoint.address(), ++lastNumber));
+        Slot slot = new Slot(new OwnedKey(endpoint.address(), ++lastNumber));
         slot.callSite = callSite;
         owned.put(slot.key, slot);
         return refer(slot);
     }
 
     /// A reference to an object whose key has arrived. Takes the lock.
-    <T> Ref<T> borrow(ObjectKey key) {
+    <T> Ref<T> borrow(OwnedKey key) {
         synchronized (endpoint) {
             Slot slot = owned.get(key);
             if (slot == null) {
@@ -68,8 +68,8 @@ final class ObjectTable implements ReferenceCounter.Effects {
     }
 
     /// Gives an object of this process its value, and holds the references inside that.
-    void set(Slot slot, Value value) {
-        for (ObjectKey key : value.nested()) {
+    void set(Slot slot, Packed value) {
+        for (OwnedKey key : value.nested()) {
             counter.acquire(key);
         }
         ownedBytes += value.sizeBytes();
@@ -93,7 +93,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
 
     /// Forgets a value whose file could not be read, and gets another one or an error.
     void lost(Slot slot, String file) {
-        Value value = slot.value;
+        Packed value = slot.value;
         if (value == null || file.isEmpty() || !value.file().equals(file)) {
             return;
         }
@@ -110,29 +110,30 @@ final class ObjectTable implements ReferenceCounter.Effects {
                             Failure.Kind.LOST,
                             "The object " + slot.key + " from " + slot.callSite + " was lost with the node "
                                     + value.node()
-                                    + ". Only results of tasks are computed again, within althing.tasks.max-reconstructions "
+                                    + ". Only results of tasks are computed again, within "
+                                    + "althing.tasks.max-reconstructions "
                                     + "and althing.tasks.lineage-bytes."));
         }
     }
 
     /// Deletes a value although references to it remain.
-    void discard(ObjectKey key) {
+    void discard(OwnedKey key) {
         Slot slot = owned.get(key);
         if (slot != null) {
             clear(slot);
             set(slot, Failure.of(Failure.Kind.LOST, "The object " + key + " was deleted by a call of free."));
         } else if (!key.owner().equals(endpoint.address())) {
-            endpoint.send(key.owner(), new Message.Discard(key));
+            endpoint.send(key.owner(), new Note.Discard(key));
         }
     }
 
     @Override
-    public void send(String process, ReferenceCounter.Notice notice, ObjectKey key) {
-        endpoint.sendLater(process, new Message.Count(notice, key));
+    public void send(String process, ReferenceCounter.Notice notice, OwnedKey key) {
+        endpoint.sendLater(process, new Note.Count(notice, key));
     }
 
     @Override
-    public void free(ObjectKey key) {
+    public void free(OwnedKey key) {
         Slot slot = owned.remove(key);
         if (slot != null) {
             clear(slot);
@@ -147,7 +148,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
 
     /// Ends all waiting.
     void close() {
-        Value failure = Failure.of(Failure.Kind.RUNTIME, "The runtime was shut down before the object existed.");
+        Packed failure = Failure.of(Failure.Kind.RUNTIME, "The runtime was shut down before the object existed.");
         for (Slot slot : List.copyOf(owned.values())) {
             if (slot.value == null) {
                 fill(slot, failure);
@@ -156,7 +157,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
     }
 
     private <T> Ref<T> refer(Slot slot) {
-        ObjectKey key = slot.key;
+        OwnedKey key = slot.key;
         counter.acquire(key);
         Ref<T> ref = new Ref<>(core, slot);
         CLEANER.register(ref, () -> {
@@ -168,7 +169,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
     }
 
     private void clear(Slot slot) {
-        Value value = slot.value;
+        Packed value = slot.value;
         slot.value = null;
         if (value != null) {
             drop(value);
@@ -178,17 +179,17 @@ final class ObjectTable implements ReferenceCounter.Effects {
         }
     }
 
-    private void drop(Value value) {
+    private void drop(Packed value) {
         ownedBytes -= value.sizeBytes();
         if (value.isStored()) {
-            endpoint.sendLater(value.node(), new Message.Delete(value.file()));
+            endpoint.sendLater(value.node(), new Note.Delete(value.file()));
         }
-        for (ObjectKey key : value.nested()) {
+        for (OwnedKey key : value.nested()) {
             counter.release(key);
         }
     }
 
-    private void fill(Slot slot, Value value) {
+    private void fill(Slot slot, Packed value) {
         slot.value = value;
         List<Runnable> waiters = slot.waiters;
         slot.waiters = List.of();
@@ -202,28 +203,29 @@ final class ObjectTable implements ReferenceCounter.Effects {
             return;
         }
         slot.asked = true;
-        endpoint.ask(slot.key.owner(), new Message.Locate(slot.key, lostFile)).thenAccept(answer -> {
+        endpoint.ask(slot.key.owner(), new Note.Locate(slot.key, lostFile)).thenAccept(answer -> {
             slot.asked = false;
             fill(
                     slot,
-                    answer instanceof Message.Located located
+                    answer instanceof Note.Located located
                             ? located.value()
                             : Failure.of(
                                     Failure.Kind.OWNER,
                                     "The object " + slot.key + " is lost, because its owner " + slot.key.owner()
                                             + " has died or is unreachable. "
-                                            + "The owner is the process that called remote() or put(): create long-lived objects in the driver."));
+                                            + "The owner is the process that called remote() or put(): "
+                                            + "create long-lived objects in the driver."));
         });
     }
 
-    private void locate(Endpoint.Sender from, Message.Locate request) {
+    private void locate(Endpoint.Sender from, Note.Locate request) {
         Slot slot = owned.get(request.key());
         if (slot == null) {
-            from.reply().accept(new Message.Located(freed(request.key())));
+            from.reply().accept(new Note.Located(freed(request.key())));
             return;
         }
         lost(slot, request.lostFile());
-        Runnable answer = () -> from.reply().accept(new Message.Located(requireNonNull(slot.value)));
+        Runnable answer = () -> from.reply().accept(new Note.Located(requireNonNull(slot.value)));
         if (slot.value == null) {
             await(slot, answer);
         } else {
@@ -231,7 +233,7 @@ final class ObjectTable implements ReferenceCounter.Effects {
         }
     }
 
-    private static Value freed(ObjectKey key) {
+    private static Packed freed(OwnedKey key) {
         return Failure.of(
                 Failure.Kind.LOST,
                 "The object " + key + " was freed, because its owner lost the connection to the "

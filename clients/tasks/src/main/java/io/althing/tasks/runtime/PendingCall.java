@@ -1,10 +1,10 @@
 package io.althing.tasks.runtime;
 
 import io.althing.tasks.control.ControlView;
-import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.serial.Functions;
-import io.althing.tasks.wire.Message;
-import io.althing.tasks.wire.Value;
+import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.Packed;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// A call, as its caller keeps it until the result has come, and afterwards as lineage.
 final class PendingCall {
     /// An argument: an object, or else a small value.
-    record Parameter(@Nullable Slot slot, @Nullable Value value) {}
+    record Parameter(@Nullable Slot slot, @Nullable Packed value) {}
 
     final Slot result;
     final Functions.Named function;
     final List<Parameter> parameters;
 
     /// The objects that must live for as long as this call may run.
-    final List<ObjectKey> pins = new ArrayList<>(0);
+    final List<OwnedKey> pins = new ArrayList<>(0);
 
     final long calledMillis = System.currentTimeMillis();
     String name;
@@ -65,9 +65,9 @@ final class PendingCall {
 
     /// The error of an argument, which becomes the call's.
     @Nullable
-    Value failedArgument() {
+    Packed failedArgument() {
         for (Parameter parameter : parameters) {
-            Value value = parameter.slot() == null ? null : parameter.slot().value;
+            Packed value = parameter.slot() == null ? null : parameter.slot().value;
             if (value != null && value.isFailure()) {
                 return value;
             }
@@ -85,18 +85,18 @@ final class PendingCall {
         return true;
     }
 
-    Message.Call sendTo(String address, long incarnation) {
+    Note.Call sendTo(String address, long incarnation) {
         worker = address;
         sentMillis = System.currentTimeMillis();
-        List<Message.Argument> arguments = new ArrayList<>(parameters.size());
+        List<Note.Argument> arguments = new ArrayList<>(parameters.size());
         for (Parameter parameter : parameters) {
             Slot slot = parameter.slot();
             arguments.add(
                     slot == null
-                            ? new Message.Argument(null, parameter.value())
-                            : new Message.Argument(slot.key, slot.value));
+                            ? new Note.Argument(null, parameter.value())
+                            : new Note.Argument(slot.key, slot.value));
         }
-        return new Message.Call(id(), function.id(), arguments, incarnation, lane);
+        return new Note.Call(id(), function.id(), arguments, incarnation, lane);
     }
 
     String describe() {

@@ -1,6 +1,6 @@
 package io.althing.tasks.runtime;
 
-import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.ownership.OwnedKey;
 import io.ray.api.ObjectRef;
 import java.io.Serializable;
 import java.util.List;
@@ -59,6 +59,6 @@ final class Ref<T> implements ObjectRef<T>, Serializable {
     }
 
     private Object readResolve() {
-        return Core.current().objects.borrow(new ObjectKey(owner, number));
+        return Core.current().objects.borrow(new OwnedKey(owner, number));
     }
 }

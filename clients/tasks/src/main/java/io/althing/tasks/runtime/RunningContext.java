@@ -1,7 +1,7 @@
 package io.althing.tasks.runtime;
 
 import io.althing.tasks.control.ControlView;
-import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.wire.Endpoint;
 import io.ray.api.BaseActorHandle;
 import io.ray.api.id.ActorId;
@@ -29,7 +29,7 @@ final class RunningContext implements RuntimeContext {
 
     @Override
     public TaskId getCurrentTaskId() {
-        ObjectKey call = Worker.RUNNING.get();
+        OwnedKey call = Worker.RUNNING.get();
         if (call == null) {
             return TaskId.NIL;
         }
@@ -44,7 +44,7 @@ final class RunningContext implements RuntimeContext {
 
     @Override
     public ActorId getCurrentActorId() {
-        return new Handle<>(Core.current().requireActor().spec(), null).getId();
+        return new ActorRef<>(Core.current().requireActor().spec(), null).getId();
     }
 
     @Override
@@ -91,7 +91,7 @@ final class RunningContext implements RuntimeContext {
     @Override
     @SuppressWarnings("unchecked") // Ray's API lets the caller choose the type.
     public <T extends BaseActorHandle> T getCurrentActorHandle() {
-        return (T) new Handle<>(Core.current().requireActor().spec(), null);
+        return (T) new ActorRef<>(Core.current().requireActor().spec(), null);
     }
 
     @Override
@@ -126,7 +126,7 @@ final class RunningContext implements RuntimeContext {
                 : new Address(
                         UniqueId.fromHexString(actor.node()), Endpoint.host(actor.address()), port(actor.address()));
         return new ActorInfo(
-                new Handle<>(actor.spec(), null).getId(),
+                new ActorRef<>(actor.spec(), null).getId(),
                 state,
                 actor.restarts(),
                 address,

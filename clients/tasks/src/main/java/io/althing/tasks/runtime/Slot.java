@@ -1,14 +1,14 @@
 package io.althing.tasks.runtime;
 
-import io.althing.tasks.ownership.ObjectKey;
-import io.althing.tasks.wire.Value;
+import io.althing.tasks.ownership.OwnedKey;
+import io.althing.tasks.wire.Packed;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Where a process keeps the value of an object once it knows it.
 final class Slot {
-    final ObjectKey key;
-    volatile @Nullable Value value;
+    final OwnedKey key;
+    volatile @Nullable Packed value;
     List<Runnable> waiters = List.of();
 
     /// In a borrower: whether the owner was asked for the value.
@@ -23,7 +23,7 @@ final class Slot {
     @Nullable
     Runnable onFree;
 
-    Slot(ObjectKey key) {
+    Slot(OwnedKey key) {
         this.key = key;
     }
 }

@@ -3,7 +3,7 @@ package io.althing.tasks.runtime;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.control.Resources;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -122,7 +122,7 @@ final class TaskQueue implements Route {
         }
     }
 
-    void granted(Message.Granted granted) {
+    void granted(Note.Granted granted) {
         find(requests, granted.lease()).ifPresent(lease -> {
             requests.remove(lease);
             leases.add(lease);
@@ -147,7 +147,7 @@ final class TaskQueue implements Route {
         });
     }
 
-    void denied(Message.Denied denied) {
+    void denied(Note.Denied denied) {
         find(requests, denied.lease()).ifPresent(lease -> {
             requests.remove(lease);
             avoidedUntilMillis.put(lease.node, nowMillis() + AVOID_MILLIS);
@@ -252,7 +252,7 @@ final class TaskQueue implements Route {
     }
 
     private void send(Lease lease, PendingCall call) {
-        Message.Call message = call.sendTo(lease.worker, 0);
+        Note.Call message = call.sendTo(lease.worker, 0);
         if (lease.sent.isEmpty()) {
             core.endpoint.send(lease.worker, message);
         } else {
@@ -270,7 +270,7 @@ final class TaskQueue implements Route {
         }
         if (victim != null) {
             victim.stealing = true;
-            core.endpoint.sendLater(victim.worker, new Message.Steal());
+            core.endpoint.sendLater(victim.worker, new Note.Steal());
         }
         return victim != null;
     }
@@ -290,7 +290,7 @@ final class TaskQueue implements Route {
                 for (; open < Math.min(backlog, REQUESTS_MAX); open++) {
                     Lease lease = new Lease(++core.calls.lastLease, node);
                     requests.add(lease);
-                    core.endpoint.send(node, new Message.WantLease(lease.id, core.job.id(), key, demand));
+                    core.endpoint.send(node, new Note.WantLease(lease.id, core.job.id(), key, demand));
                 }
                 return;
             }
@@ -331,7 +331,7 @@ final class TaskQueue implements Route {
     private void end(Lease lease, boolean reusable) {
         leases.remove(lease);
         requests.remove(lease);
-        core.endpoint.send(lease.node, new Message.EndLease(lease.id, reusable));
+        core.endpoint.send(lease.node, new Note.EndLease(lease.id, reusable));
     }
 
     private void requeue(List<PendingCall> calls) {

@@ -3,10 +3,10 @@ package io.althing.tasks.runtime;
 import static java.util.Objects.requireNonNull;
 
 import io.althing.tasks.control.ControlView;
-import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.wire.Endpoint;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
 import io.ray.api.concurrencygroup.annotations.DefConcurrencyGroup;
 import io.ray.api.concurrencygroup.annotations.UseConcurrencyGroup;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /// Runs the calls that arrive: tasks one at a time, or the methods of one actor.
 final class Worker {
     /// The call that this thread runs.
-    static final ThreadLocal<@Nullable ObjectKey> RUNNING = new ThreadLocal<>();
+    static final ThreadLocal<@Nullable OwnedKey> RUNNING = new ThreadLocal<>();
 
     private static final long COLLECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -60,9 +60,9 @@ final class Worker {
 
     private final class Run implements Runnable {
         final String caller;
-        final Message.Call call;
+        final Note.Call call;
 
-        Run(String caller, Message.Call call) {
+        Run(String caller, Note.Call call) {
             this.caller = caller;
             this.call = call;
         }
@@ -74,23 +74,23 @@ final class Worker {
     }
 
     /// `onNodeLoss` ends the worker.
-    Worker(Core core, Message.Setup setup, ClassLoader loader, Runnable onNodeLoss) {
+    Worker(Core core, Note.Setup setup, ClassLoader loader, Runnable onNodeLoss) {
         this.core = core;
         this.loader = loader;
         endpoint = core.endpoint;
         main = lane(1, waiting);
-        endpoint.on(Message.Call.class, (from, call) -> accept(from.address(), call));
-        endpoint.on(Message.Steal.class, (from, steal) -> yieldTasks(from.address()));
+        endpoint.on(Note.Call.class, (from, call) -> accept(from.address(), call));
+        endpoint.on(Note.Steal.class, (from, steal) -> yieldTasks(from.address()));
         endpoint.on(
-                Message.Construct.class,
+                Note.Construct.class,
                 (from, construct) -> main.execute(() -> from.reply().accept(construct(construct))));
         endpoint.on(
-                Message.Retire.class,
+                Note.Retire.class,
                 (from, retire) -> from.reply()
                         .accept(
                                 core.objects.owned.isEmpty() && core.calls.pending.isEmpty() && !ownsActors()
-                                        ? new Message.Done()
-                                        : new Message.Refused("it is an owner", true)));
+                                        ? new Note.Done()
+                                        : new Note.Refused("it is an owner", true)));
         endpoint.onLoss((peer, loss) -> {
             if (peer.equals(core.nodeAddress())) {
                 onNodeLoss.run();
@@ -99,7 +99,7 @@ final class Worker {
         endpoint.onTick(this::collect);
         core.worker = this;
         endpoint.start();
-        endpoint.send(core.nodeAddress(), new Message.Ready(setup.token()));
+        endpoint.send(core.nodeAddress(), new Note.Ready(setup.token()));
     }
 
     /// Counts the threads that wait for objects. Meanwhile the node lends a task's CPU to others.
@@ -107,7 +107,7 @@ final class Worker {
         synchronized (endpoint) {
             blockedThreads += change;
             if (actor == null && blockedThreads == Math.max(0, change)) {
-                endpoint.send(core.nodeAddress(), new Message.Blocked(change > 0));
+                endpoint.send(core.nodeAddress(), new Note.Blocked(change > 0));
             }
         }
     }
@@ -115,7 +115,7 @@ final class Worker {
     void exitActor() {
         core.requireActor();
         exiting = true;
-        endpoint.sendLater(core.nodeAddress(), new Message.ExitActor());
+        endpoint.sendLater(core.nodeAddress(), new Note.ExitActor());
         throw new RayIntentionalSystemExitException("The actor has called Ray.exitActor().");
     }
 
@@ -148,7 +148,7 @@ final class Worker {
                 new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    private void accept(String caller, Message.Call call) {
+    private void accept(String caller, Note.Call call) {
         unanswered++;
         ranSinceCollection = true;
         String lane = call.lane().isEmpty() && !lanes.isEmpty()
@@ -168,17 +168,17 @@ final class Worker {
             stolen.add(run.call.id());
             unanswered--;
         }
-        endpoint.send(caller, new Message.Stolen(stolen));
+        endpoint.send(caller, new Note.Stolen(stolen));
     }
 
-    private void execute(String caller, Message.Call call) {
+    private void execute(String caller, Note.Call call) {
         if (!mayAnswer()) {
             return;
         }
         Instant start = Instant.now();
         long startNanos = System.nanoTime();
         ObjectData.Encoded result;
-        RUNNING.set(new ObjectKey(caller, call.id()));
+        RUNNING.set(new OwnedKey(caller, call.id()));
         try {
             result = core.data.encode(invoke(call), caller, () -> "The result");
         } catch (Throwable e) {
@@ -188,7 +188,7 @@ final class Worker {
         Thread.interrupted();
         answer(
                 caller,
-                new Message.Result(
+                new Note.Result(
                         call.id(),
                         result.value(),
                         start.getEpochSecond() * 1_000_000 + start.getNano() / 1000,
@@ -196,7 +196,7 @@ final class Worker {
                 result.refs());
     }
 
-    private @Nullable Object invoke(Message.Call call) throws ReflectiveOperationException {
+    private @Nullable Object invoke(Note.Call call) throws ReflectiveOperationException {
         ControlView.Actor current = actor;
         if (call.incarnation() != (current == null ? 0 : current.incarnation())) {
             throw new IllegalStateException(
@@ -210,7 +210,7 @@ final class Worker {
         if (!instances.isEmpty()) {
             arguments.add(instances.get(instances.size() == 1 ? 0 : Integer.parseInt(call.lane())));
         }
-        for (Message.Argument argument : call.arguments()) {
+        for (Note.Argument argument : call.arguments()) {
             arguments.add(read(argument));
         }
         return apply(function, arguments);
@@ -225,7 +225,7 @@ final class Worker {
         return ((Method) function).invoke(target, arguments.toArray());
     }
 
-    private @Nullable Object read(Message.Argument argument) {
+    private @Nullable Object read(Note.Argument argument) {
         if (argument.value() != null) {
             try {
                 return core.data.decode(argument.value());
@@ -238,9 +238,9 @@ final class Worker {
 
     /// The caller releases the arguments when the result comes, so owners must know of this worker's
     /// references by then. In turn, the references in the result live here until the caller has them.
-    private void answer(String caller, Message.Result result, List<Ref<?>> refs) {
+    private void answer(String caller, Note.Result result, List<Ref<?>> refs) {
         CountDownLatch registered = new CountDownLatch(1);
-        List<ObjectKey> lent = new ArrayList<>(0);
+        List<OwnedKey> lent = new ArrayList<>(0);
         synchronized (endpoint) {
             core.calls.pin(refs, lent);
             core.objects.counter.whenRegistered(registered::countDown);
@@ -259,7 +259,7 @@ final class Worker {
         }
     }
 
-    private void send(String caller, Message.Result result, List<ObjectKey> lent) {
+    private void send(String caller, Note.Result result, List<OwnedKey> lent) {
         unanswered--;
         ranSinceCollection = true;
         if (!lent.isEmpty()) {
@@ -279,7 +279,7 @@ final class Worker {
                 && !exiting
                 && System.nanoTime() - sessionUntilNanos >= 0) {
             long askedNanos = System.nanoTime();
-            if (core.ask(core.nodeAddress(), new Message.AskSession()) instanceof Message.SessionLeft left
+            if (core.ask(core.nodeAddress(), new Note.AskSession()) instanceof Note.SessionLeft left
                     && left.millis() > 0) {
                 sessionUntilNanos = askedNanos + TimeUnit.MILLISECONDS.toNanos(Math.min(left.millis(), 60_000));
             } else {
@@ -289,31 +289,31 @@ final class Worker {
         return !exiting;
     }
 
-    private Message construct(Message.Construct order) {
-        Message.Creation creation = order.creation();
+    private Note construct(Note.Construct order) {
+        Note.Creation creation = order.creation();
         actor = order.actor();
-        RUNNING.set(new ObjectKey(order.actor().spec().owner(), creation.call().id()));
+        RUNNING.set(new OwnedKey(order.actor().spec().owner(), creation.call().id()));
         try {
             Executable function = core.functions.find(creation.call().function());
             for (int i = 0; i < creation.instances() && mayAnswer(); i++) {
                 List<@Nullable Object> arguments = new ArrayList<>();
-                for (Message.Argument argument : creation.call().arguments()) {
+                for (Note.Argument argument : creation.call().arguments()) {
                     arguments.add(read(argument));
                 }
                 instances.add(requireNonNull(apply(function, arguments), "the factory of the actor returned null"));
             }
-            for (Message.Lane lane : creation.lanes()) {
+            for (Note.Lane lane : creation.lanes()) {
                 lanes.put(lane.name(), lane(lane.threads(), new LinkedBlockingQueue<>()));
                 lane.functions().forEach(each -> laneByFunction.put(method(each), lane.name()));
             }
             addAnnotatedLanes(instances.get(0).getClass());
             main.setMaximumPoolSize(creation.threads());
             main.setCorePoolSize(creation.threads());
-            return new Message.Done();
+            return new Note.Done();
         } catch (Throwable e) {
             Throwable thrown = e instanceof InvocationTargetException && e.getCause() != null ? e.getCause() : e;
             String trace = Failure.trace(thrown);
-            return new Message.Refused(
+            return new Note.Refused(
                     "its constructor, called at " + creation.callSite() + ", threw "
                             + trace.substring(0, Math.min(trace.length(), 1500)),
                     true);

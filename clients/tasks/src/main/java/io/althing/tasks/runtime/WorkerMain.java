@@ -1,11 +1,11 @@
 package io.althing.tasks.runtime;
 
-import io.althing.tasks.node.Launcher;
 import io.althing.tasks.node.NodeMain;
 import io.althing.tasks.node.ObjectFiles;
-import io.althing.tasks.wire.Codec;
+import io.althing.tasks.node.WorkerLauncher;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
+import io.althing.tasks.wire.RecordCodec;
 import io.althing.tasks.wire.Threads;
 import io.ray.api.Ray;
 import java.io.DataInputStream;
@@ -19,7 +19,7 @@ public final class WorkerMain {
 
     public static void main(String[] arguments) throws IOException {
         DataInputStream input = new DataInputStream(System.in);
-        Message.Setup setup = Codec.decode(Message.Setup.class, input.readNBytes(input.readInt()));
+        Note.Setup setup = RecordCodec.decode(Note.Setup.class, input.readNBytes(input.readInt()));
         System.setIn(InputStream.nullInputStream());
         ClassLoader loader = ClassLoader.getSystemClassLoader();
         Core core = new Core(
@@ -52,7 +52,7 @@ public final class WorkerMain {
     }
 
     /// Starts workers as threads of this JVM, with the classes of `loader`.
-    static Launcher inThreads(ClassLoader loader) {
+    static WorkerLauncher inThreads(ClassLoader loader) {
         return (setup, jvmOptions) -> {
             Core core = new Core(
                     Endpoint.host(setup.node().address()),
@@ -64,7 +64,7 @@ public final class WorkerMain {
                     loader);
             Worker worker = new Worker(core, setup, loader, core::close);
             CompletableFuture<String> ended = new CompletableFuture<>();
-            return new Launcher.Launched(
+            return new WorkerLauncher.Launched(
                     () -> Threads.daemon("stop", () -> {
                                 worker.close();
                                 ended.complete("its threads were stopped");

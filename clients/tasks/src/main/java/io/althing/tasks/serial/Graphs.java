@@ -69,7 +69,7 @@ final class Graphs {
 
     private final Kryo kryo;
 
-    Graphs(Values values) {
+    Graphs(Marshaller values) {
         AllowList allowList = values.allowList();
         JavaForm javaForm = new JavaForm(values);
         DefaultClassResolver resolver = new DefaultClassResolver() {
@@ -80,8 +80,8 @@ final class Graphs {
         };
         kryo = new Kryo(resolver, new MapReferenceResolver()) {
             @Override
-            public Serializer<?> getDefaultSerializer(
-                    @SuppressWarnings("rawtypes") /* As Kryo declares it. */ Class type) {
+            @SuppressWarnings("rawtypes") // Kryo declares the parameter so.
+            public Serializer<?> getDefaultSerializer(Class type) {
                 if (ByteBuffer.class.isAssignableFrom(type)) {
                     return new Buffers();
                 }

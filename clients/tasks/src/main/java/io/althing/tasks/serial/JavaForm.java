@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class JavaForm extends Serializer<Object> {
     private record Nested(byte[] bytes) implements Serializable {}
 
-    private final Values values;
+    private final Marshaller values;
 
-    JavaForm(Values values) {
+    JavaForm(Marshaller values) {
         this.values = values;
     }
 

@@ -44,9 +44,9 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /// The sender of a message. `reply` answers a question, and does nothing for other messages.
-    public record Sender(String address, Consumer<Message> reply) {}
+    public record Sender(String address, Consumer<Note> reply) {}
 
-    private record Question(String peer, CompletableFuture<Message> answer) {}
+    private record Question(String peer, CompletableFuture<Note> answer) {}
 
     private final String secret;
     private final String address;
@@ -54,7 +54,7 @@ public final class Endpoint implements AutoCloseable {
     private final Selector selector;
     private final ServerSocketChannel server;
     private final Thread thread = Threads.daemon("network", this::run);
-    private final Map<Class<?>, BiConsumer<Sender, Message>> handlers = new HashMap<>();
+    private final Map<Class<?>, BiConsumer<Sender, Note>> handlers = new HashMap<>();
     private final List<BiConsumer<String, Loss>> lossHandlers = new ArrayList<>();
     private final List<Runnable> tickHandlers = new ArrayList<>();
     private final Set<Link> links = new LinkedHashSet<>();
@@ -102,7 +102,7 @@ public final class Endpoint implements AutoCloseable {
         thread.start();
     }
 
-    public <M extends Message> void on(Class<M> type, BiConsumer<Sender, M> handler) {
+    public <M extends Note> void on(Class<M> type, BiConsumer<Sender, M> handler) {
         handlers.put(type, (sender, message) -> handler.accept(sender, type.cast(message)));
     }
 
@@ -116,7 +116,7 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /// Sends at once, or in a handler at the end of the current round.
-    public synchronized void send(String peer, Message message) {
+    public synchronized void send(String peer, Note message) {
         if (Thread.currentThread().equals(thread)) {
             sendLater(peer, message);
         } else if (!closed) {
@@ -129,7 +129,7 @@ public final class Endpoint implements AutoCloseable {
     }
 
     /// Leaves the write to the endpoint's thread.
-    public synchronized void sendLater(String peer, Message message) {
+    public synchronized void sendLater(String peer, Note message) {
         if (closed) {
             return;
         }
@@ -142,14 +142,14 @@ public final class Endpoint implements AutoCloseable {
         }
     }
 
-    /// Sends a question. The answer is [Message.Refused] if the peer is lost.
-    public synchronized CompletableFuture<Message> ask(String peer, Message message) {
+    /// Sends a question. The answer is [Note.Refused] if the peer is lost.
+    public synchronized CompletableFuture<Note> ask(String peer, Note message) {
         if (closed) {
-            return CompletableFuture.completedFuture(new Message.Refused("the runtime has been shut down", false));
+            return CompletableFuture.completedFuture(new Note.Refused("the runtime has been shut down", false));
         }
-        CompletableFuture<Message> answer = new CompletableFuture<>();
+        CompletableFuture<Note> answer = new CompletableFuture<>();
         questions.put(++lastQuestion, new Question(peer, answer));
-        send(peer, new Message.Ask(lastQuestion, message));
+        send(peer, new Note.Ask(lastQuestion, message));
         return answer;
     }
 
@@ -185,7 +185,7 @@ public final class Endpoint implements AutoCloseable {
             Log.error("A port could not be closed.", e);
         }
         List.copyOf(questions.values())
-                .forEach(open -> open.answer().complete(new Message.Refused("the runtime has been shut down", false)));
+                .forEach(open -> open.answer().complete(new Note.Refused("the runtime has been shut down", false)));
     }
 
     private Link link(String peer) {
@@ -259,7 +259,7 @@ public final class Endpoint implements AutoCloseable {
     }
 
     private void serve(Link link, SelectionKey key) {
-        List<Message> messages = new ArrayList<>();
+        List<Note> messages = new ArrayList<>();
         try {
             if (key.isConnectable()) {
                 link.connected();
@@ -275,27 +275,27 @@ public final class Endpoint implements AutoCloseable {
             String peer = link.handshake.peer();
             linkByPeer.putIfAbsent(peer, link);
             Sender sender = new Sender(peer, unasked -> {});
-            for (Message message : messages) {
+            for (Note message : messages) {
                 dispatch(sender, message);
             }
         }
     }
 
-    private void dispatch(Sender sender, Message message) {
-        if (message instanceof Message.Ask ask) {
+    private void dispatch(Sender sender, Note message) {
+        if (message instanceof Note.Ask ask) {
             String peer = sender.address();
-            dispatch(new Sender(peer, body -> send(peer, new Message.Answer(ask.id(), body))), ask.body());
-        } else if (message instanceof Message.Answer answer) {
+            dispatch(new Sender(peer, body -> send(peer, new Note.Answer(ask.id(), body))), ask.body());
+        } else if (message instanceof Note.Answer answer) {
             Question question = questions.remove(answer.id());
             if (question != null) {
                 question.answer().complete(answer.body());
             }
-        } else if (!(message instanceof Message.Ping) && !closed) {
+        } else if (!(message instanceof Note.Ping) && !closed) {
             try {
                 requireNonNull(handlers.get(message.getClass()), "no handler").accept(sender, message);
             } catch (RuntimeException e) {
                 Log.error("A message of the type " + message.getClass().getSimpleName() + " failed.", e);
-                sender.reply().accept(new Message.Refused(e.toString(), false));
+                sender.reply().accept(new Note.Refused(e.toString(), false));
             }
         }
     }
@@ -312,7 +312,7 @@ public final class Endpoint implements AutoCloseable {
                 lose(link, Loss.SILENT);
             } else if (open && silenceNanos > 0 && now - link.pingedNanos > PING_NANOS) {
                 link.pingedNanos = now;
-                link.append(new Message.Ping());
+                link.append(new Note.Ping());
                 link.flush();
             }
         }
@@ -340,7 +340,7 @@ public final class Endpoint implements AutoCloseable {
         questions.values().removeIf(question -> question.peer().equals(peer));
         Loss loss = used != null && !used.handshake.isDone() ? Loss.UNREACHED : how;
         lossHandlers.forEach(handler -> handler.accept(peer, loss));
-        open.forEach(question -> question.answer()
-                .complete(new Message.Refused("the process " + peer + " is gone or unreachable", false)));
+        open.forEach(question ->
+                question.answer().complete(new Note.Refused("the process " + peer + " is gone or unreachable", false)));
     }
 }

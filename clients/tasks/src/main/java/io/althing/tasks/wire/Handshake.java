@@ -45,15 +45,15 @@ final class Handshake {
 
     byte[] greet() {
         dialed = true;
-        greeting = Codec.encode(new Greeting(Codec.version(), self, peer, nonce));
+        greeting = RecordCodec.encode(new Greeting(RecordCodec.version(), self, peer, nonce));
         return greeting;
     }
 
     /// Takes a frame, and returns the one to answer with, which is empty at the end.
     byte[] receive(byte[] frame) throws IOException {
         if (greeting.length == 0) {
-            Greeting received = Codec.decode(Greeting.class, frame);
-            if (received.version() != Codec.version()) {
+            Greeting received = RecordCodec.decode(Greeting.class, frame);
+            if (received.version() != RecordCodec.version()) {
                 Log.warn("A process with another version of althing-tasks was refused. Use one version everywhere.");
                 throw new IOException("another version");
             } else if (!received.to().equals(self)) {
@@ -61,14 +61,14 @@ final class Handshake {
             }
             greeting = frame;
             peer = received.from();
-            return Codec.encode(new Proof(nonce, mac("acceptor", nonce)));
+            return RecordCodec.encode(new Proof(nonce, mac("acceptor", nonce)));
         }
-        Proof proof = Codec.decode(Proof.class, frame);
+        Proof proof = RecordCodec.decode(Proof.class, frame);
         if (!MessageDigest.isEqual(proof.mac(), dialed ? mac("acceptor", proof.nonce()) : mac("dialer", nonce))) {
             throw new IOException("it does not know the secret");
         }
         done = true;
-        return dialed ? Codec.encode(new Proof(new byte[0], mac("dialer", proof.nonce()))) : new byte[0];
+        return dialed ? RecordCodec.encode(new Proof(new byte[0], mac("dialer", proof.nonce()))) : new byte[0];
     }
 
     boolean isDone() {

@@ -25,7 +25,7 @@ final class Link {
     boolean dirty;
     private @Nullable SelectionKey key;
     private ByteBuffer in = ByteBuffer.allocate(BUFFER_BYTES);
-    private Codec out = new Codec(BUFFER_BYTES);
+    private RecordCodec out = new RecordCodec(BUFFER_BYTES);
     private int written;
 
     Link(Handshake handshake) {
@@ -57,7 +57,7 @@ final class Link {
         }
     }
 
-    void append(Message message) {
+    void append(Note message) {
         out.frame(message);
     }
 
@@ -86,14 +86,14 @@ final class Link {
         }
         boolean empty = backlogBytes() == 0;
         if (empty && buffer.capacity() > 4 << 20) {
-            out = new Codec(BUFFER_BYTES);
+            out = new RecordCodec(BUFFER_BYTES);
         }
         key.interestOps(empty ? SelectionKey.OP_READ : SelectionKey.OP_READ | SelectionKey.OP_WRITE);
         return empty;
     }
 
     /// Reads once, and adds the complete messages to `messages`.
-    void read(List<Message> messages) throws IOException {
+    void read(List<Note> messages) throws IOException {
         if (channel().read(in) < 0) {
             throw new IOException("it closed the connection");
         }
@@ -112,7 +112,7 @@ final class Link {
             }
             in.getInt();
             if (handshake.isDone()) {
-                messages.add(Codec.decode(Message.class, in));
+                messages.add(RecordCodec.decode(Note.class, in));
             } else {
                 byte[] frame = new byte[length];
                 in.get(frame);

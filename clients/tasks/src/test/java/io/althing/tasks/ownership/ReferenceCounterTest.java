@@ -14,20 +14,20 @@ import org.junit.jupiter.api.Test;
 class ReferenceCounterTest {
     private final Deque<Runnable> network = new ArrayDeque<>();
     private final Map<String, ReferenceCounter> counters = new HashMap<>();
-    private final List<ObjectKey> freed = new ArrayList<>();
+    private final List<OwnedKey> freed = new ArrayList<>();
     private final ReferenceCounter owner = counter("owner");
     private final ReferenceCounter borrower = counter("borrower");
-    private final ObjectKey key = new ObjectKey("owner", 1);
+    private final OwnedKey key = new OwnedKey("owner", 1);
 
     private ReferenceCounter counter(String name) {
         ReferenceCounter counter = new ReferenceCounter(name, new ReferenceCounter.Effects() {
             @Override
-            public void send(String process, ReferenceCounter.Notice notice, ObjectKey about) {
+            public void send(String process, ReferenceCounter.Notice notice, OwnedKey about) {
                 network.add(() -> requireNonNull(counters.get(process)).receive(name, notice, about));
             }
 
             @Override
-            public void free(ObjectKey about) {
+            public void free(OwnedKey about) {
                 freed.add(about);
             }
         });
@@ -54,7 +54,7 @@ class ReferenceCounterTest {
 
     @Test
     void aContainerIsReleasedOnlyAfterWhatWasReadFromItIsRegistered() {
-        ObjectKey container = new ObjectKey("borrower", 1);
+        OwnedKey container = new OwnedKey("borrower", 1);
         owner.acquire(key);
         borrower.acquire(container);
         borrower.acquire(key);

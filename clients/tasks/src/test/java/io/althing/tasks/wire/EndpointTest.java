@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 class EndpointTest {
     private static Endpoint endpoint(String secret, AtomicInteger served) {
         Endpoint endpoint = new Endpoint("127.0.0.1", secret, 0);
-        endpoint.on(Message.Chunk.class, (from, chunk) -> {
+        endpoint.on(Note.Chunk.class, (from, chunk) -> {
             served.incrementAndGet();
             from.reply().accept(chunk);
         });
@@ -30,11 +30,11 @@ class EndpointTest {
         try (Endpoint server = endpoint("right", served);
                 Endpoint friend = endpoint("right", served);
                 Endpoint stranger = endpoint("wrong", served)) {
-            assertThat(stranger.ask(server.address(), new Message.Chunk(bytes)).join())
-                    .isInstanceOf(Message.Refused.class);
+            assertThat(stranger.ask(server.address(), new Note.Chunk(bytes)).join())
+                    .isInstanceOf(Note.Refused.class);
             assertThat(served).hasValue(0);
             assertThat(Arrays.equals(
-                            ((Message.Chunk) friend.ask(server.address(), new Message.Chunk(bytes))
+                            ((Note.Chunk) friend.ask(server.address(), new Note.Chunk(bytes))
                                             .join())
                                     .bytes(),
                             bytes))

@@ -2,7 +2,7 @@ package io.althing.feature.tasks.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.ownership.ReferenceCounter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class ReferenceRun {
         final Deque<Runnable> messages = new ArrayDeque<>();
 
         /// The references that the sender keeps until the receiver has confirmed them.
-        final List<ObjectKey> lent = new ArrayList<>();
+        final List<OwnedKey> lent = new ArrayList<>();
 
         boolean isBroken;
     }
@@ -40,7 +40,7 @@ public final class ReferenceRun {
     private final class Peer implements ReferenceCounter.Effects {
         final String name;
         final ReferenceCounter counter;
-        final List<ObjectKey> held = new ArrayList<>();
+        final List<OwnedKey> held = new ArrayList<>();
         final Map<String, Link> links = new LinkedHashMap<>();
         boolean isAlive = true;
 
@@ -65,21 +65,21 @@ public final class ReferenceRun {
         void noticeLoss(Peer other) {
             if (isAlive) {
                 counter.processDied(other.name);
-                List<ObjectKey> lent = List.copyOf(to(other.name).lent);
+                List<OwnedKey> lent = List.copyOf(to(other.name).lent);
                 to(other.name).lent.clear();
                 lent.forEach(counter::release);
             }
         }
 
         @Override
-        public void send(String process, ReferenceCounter.Notice notice, ObjectKey key) {
+        public void send(String process, ReferenceCounter.Notice notice, OwnedKey key) {
             Peer other = peer(process);
             post(other, () -> other.counter.receive(name, notice, key));
         }
 
         @Override
-        public void free(ObjectKey key) {
-            List<ObjectKey> inside = contents.remove(key);
+        public void free(OwnedKey key) {
+            List<OwnedKey> inside = contents.remove(key);
             if (inside == null) {
                 // Only a reference that came too late makes an owner count an object again.
                 require(excused.contains(key), key + " is freed twice");
@@ -97,7 +97,7 @@ public final class ReferenceRun {
             inside.forEach(counter::release);
         }
 
-        void take(ObjectKey key) {
+        void take(OwnedKey key) {
             require(
                     contents.containsKey(key) || excused.contains(key) || !peer(key.owner()).isAlive,
                     key + " was freed on its way to " + name);
@@ -111,9 +111,9 @@ public final class ReferenceRun {
     private final List<Peer> peers = new ArrayList<>();
 
     /// The objects that exist, with the references inside them.
-    private final Map<ObjectKey, List<ObjectKey>> contents = new LinkedHashMap<>();
+    private final Map<OwnedKey, List<OwnedKey>> contents = new LinkedHashMap<>();
 
-    private final Set<ObjectKey> excused = new LinkedHashSet<>();
+    private final Set<OwnedKey> excused = new LinkedHashSet<>();
     private final List<Runnable> notices = new ArrayList<>();
     private long references;
 
@@ -182,8 +182,8 @@ public final class ReferenceRun {
     }
 
     private void create(Peer peer) {
-        var key = new ObjectKey(peer.name, references);
-        List<ObjectKey> inside = peer.held.isEmpty() || random.nextBoolean() ? List.of() : List.of(any(peer.held));
+        var key = new OwnedKey(peer.name, references);
+        List<OwnedKey> inside = peer.held.isEmpty() || random.nextBoolean() ? List.of() : List.of(any(peer.held));
         inside.forEach(peer.counter::acquire);
         contents.put(key, inside);
         if (peers.stream().anyMatch(other -> other.isAlive && peer.to(other.name).isBroken)) {
@@ -192,7 +192,7 @@ public final class ReferenceRun {
         peer.take(key);
     }
 
-    private void lend(Peer sender, Peer receiver, ObjectKey key) {
+    private void lend(Peer sender, Peer receiver, OwnedKey key) {
         Link link = sender.to(receiver.name);
         sender.counter.acquire(key);
         link.lent.add(key);
@@ -206,7 +206,7 @@ public final class ReferenceRun {
     }
 
     /// Takes the references out of an object. A program often drops the object right after that.
-    private void read(Peer peer, ObjectKey key) {
+    private void read(Peer peer, OwnedKey key) {
         if (contents.containsKey(key) && !peer.to(key.owner()).isBroken) {
             requireNonNull(contents.get(key)).forEach(peer::take);
             if (random.nextBoolean()) {

@@ -9,7 +9,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /// The settings of a job, from the system properties of its driver.
-public final class Settings {
+public final class JobSettings {
     private static final Map<String, String> DEFAULTS = Map.of(
             "althing.tasks.max-retries", "0",
             "althing.tasks.max-reconstructions", "3",
@@ -24,7 +24,7 @@ public final class Settings {
     private final Map<String, String> values;
 
     /// Reads the settings that a job has recorded.
-    public Settings(Map<String, String> values) {
+    public JobSettings(Map<String, String> values) {
         this.values = values;
     }
 
@@ -36,7 +36,7 @@ public final class Settings {
                 values.put(name, properties.getProperty(name));
             }
         }
-        Settings settings = new Settings(values);
+        JobSettings settings = new JobSettings(values);
         DEFAULTS.forEach((name, value) -> {
             if (!value.isEmpty() && Character.isDigit(value.charAt(0))) {
                 settings.number(name);

@@ -4,7 +4,7 @@ import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
 import io.althing.tasks.wire.Log;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// One machine's offer of workers. It runs in a process of its own, or in a driver without a cluster.
-public final class Node implements AutoCloseable {
+public final class WorkerNode implements AutoCloseable {
     private static final long SILENCE_MILLIS = 10_000;
 
     /// What the operator chose.
@@ -38,14 +38,14 @@ public final class Node implements AutoCloseable {
     private final ControlView.Node entry;
     private final ObjectFiles files;
     private final WorkerPool pool;
-    private final Leases leases;
+    private final WorkerLeases leases;
     private final ActorHost actors;
     private final ExecutorService background = Threads.pool("control", 16);
     private final List<Endpoint.Sender> watchers = new ArrayList<>();
     private ControlView view = new ControlView(-1, List.of(), List.of(), List.of(), List.of());
 
     /// Starts the node and registers it. The caller closes `store` after the node.
-    public Node(ControlStore store, Launcher launcher, Options options) throws IOException {
+    public WorkerNode(ControlStore store, WorkerLauncher launcher, Options options) throws IOException {
         this.store = store;
         String secret = store.secret();
         endpoint = new Endpoint(options.host(), secret, options.standalone() ? 0 : SILENCE_MILLIS);
@@ -61,13 +61,13 @@ public final class Node implements AutoCloseable {
         pool = new WorkerPool(
                 endpoint,
                 launcher,
-                (token, job) -> new Message.Setup(token, node, disk, secret, job, options.standalone()));
-        leases = new Leases(endpoint, entry, pool);
+                (token, job) -> new Note.Setup(token, node, disk, secret, job, options.standalone()));
+        leases = new WorkerLeases(endpoint, entry, pool);
         actors = new ActorHost(endpoint, entry.id(), pool, store, background);
         endpoint.on(
-                Message.AskSession.class,
-                (from, ask) -> from.reply().accept(new Message.SessionLeft(store.sessionLeftMillis())));
-        endpoint.on(Message.Control.class, (from, control) -> control(from, control.request()));
+                Note.AskSession.class,
+                (from, ask) -> from.reply().accept(new Note.SessionLeft(store.sessionLeftMillis())));
+        endpoint.on(Note.Control.class, (from, control) -> control(from, control.request()));
         endpoint.start();
         try {
             store.registerNode(entry);
@@ -110,11 +110,11 @@ public final class Node implements AutoCloseable {
         files.close();
     }
 
-    private void control(Endpoint.Sender from, Message request) {
-        if (!(request instanceof Message.ReadView read) || read.waitMillis() == 0) {
+    private void control(Endpoint.Sender from, Note request) {
+        if (!(request instanceof Note.ReadView read) || read.waitMillis() == 0) {
             background.execute(() -> from.reply().accept(ControlRequests.execute(store, request)));
         } else if (view.revision() > read.afterRevision()) {
-            from.reply().accept(new Message.Viewed(view));
+            from.reply().accept(new Note.Viewed(view));
         } else {
             watchers.add(from);
         }
@@ -141,7 +141,7 @@ public final class Node implements AutoCloseable {
                 pool.update(next);
                 actors.update(next);
                 leases.update(next);
-                watchers.forEach(watcher -> watcher.reply().accept(new Message.Viewed(next)));
+                watchers.forEach(watcher -> watcher.reply().accept(new Note.Viewed(next)));
                 watchers.clear();
             }
         }

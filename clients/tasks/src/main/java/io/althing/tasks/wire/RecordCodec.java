@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes records component by component. The declared types decide what is read, so no class name
 /// travels. Both sides run the same version, which the handshake checks.
-public final class Codec {
-    private static final Class<?>[] MESSAGES = Message.class.getPermittedSubclasses();
+public final class RecordCodec {
+    private static final Class<?>[] MESSAGES = Note.class.getPermittedSubclasses();
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
         protected Shape computeValue(Class<?> type) {
@@ -48,13 +48,13 @@ public final class Codec {
 
     private ByteBuffer out;
 
-    Codec(int capacityBytes) {
+    RecordCodec(int capacityBytes) {
         out = ByteBuffer.allocate(capacityBytes);
     }
 
     /// The bytes of a record.
     public static byte[] encode(Record value) {
-        Codec codec = new Codec(256);
+        RecordCodec codec = new RecordCodec(256);
         codec.write(value.getClass(), value);
         return Arrays.copyOf(codec.out.array(), codec.out.position());
     }
@@ -79,11 +79,11 @@ public final class Codec {
     }
 
     /// Appends a message behind its length.
-    void frame(Message message) {
+    void frame(Note message) {
         int start = space(4).position();
         out.putInt(0);
         try {
-            write(Message.class, message);
+            write(Note.class, message);
         } catch (RuntimeException | OutOfMemoryError e) {
             out.position(start);
             throw e;
@@ -135,7 +135,7 @@ public final class Codec {
 
     private void writeRecord(Type type, Object value) {
         Shape shape = SHAPES.get(value.getClass());
-        if (type == Message.class) {
+        if (type == Note.class) {
             out.put((byte) shape.number());
         }
         try {
@@ -169,7 +169,7 @@ public final class Codec {
         } else if (type instanceof Class<?> plain) {
             return plain.isEnum()
                     ? plain.getEnumConstants()[in.get()]
-                    : readRecord(plain == Message.class ? MESSAGES[in.get()] : plain, in);
+                    : readRecord(plain == Note.class ? MESSAGES[in.get()] : plain, in);
         }
         int size = in.getInt();
         if (((ParameterizedType) type).getRawType() == List.class) {

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Refers to an actor. It is serialised with its anchor, an object that lives as long as any handle
 /// does. Named and detached actors have none.
-final class Handle<A> implements ActorHandle<A>, Serializable {
+final class ActorRef<A> implements ActorHandle<A>, Serializable {
     final String id;
     final int maxTaskRetries;
     final int maxPendingCalls;
     final @Nullable Ref<?> anchor;
 
-    Handle(ControlView.ActorSpec spec, @Nullable Ref<?> anchor) {
+    ActorRef(ControlView.ActorSpec spec, @Nullable Ref<?> anchor) {
         id = spec.id();
         maxTaskRetries = spec.maxTaskRetries();
         maxPendingCalls = spec.maxPendingCalls();
@@ -29,7 +29,7 @@ final class Handle<A> implements ActorHandle<A>, Serializable {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Handle<?> handle && id.equals(handle.id);
+        return other instanceof ActorRef<?> handle && id.equals(handle.id);
     }
 
     @Override

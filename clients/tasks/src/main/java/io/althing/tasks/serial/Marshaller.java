@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Serialises values. The most common ones need no library, so a simple job never loads Kryo.
-public final class Values {
+public final class Marshaller {
     private static final byte NULL = 0;
     private static final byte INT = 1;
     private static final byte LONG = 2;
@@ -20,7 +20,7 @@ public final class Values {
     private final AllowList allowList;
     private final ConcurrentLinkedQueue<Graphs> idle = new ConcurrentLinkedQueue<>();
 
-    public Values(AllowList allowList) {
+    public Marshaller(AllowList allowList) {
         this.allowList = allowList;
     }
 

@@ -1,12 +1,12 @@
 package io.althing.tasks.wire;
 
-import io.althing.tasks.ownership.ObjectKey;
+import io.althing.tasks.ownership.OwnedKey;
 import java.util.List;
 
 /// An object in serialised form: its bytes, or the file of a node that has them.
 ///
 /// @param nested the references inside it, which live as long as it does
-public record Value(Format format, byte[] bytes, String node, String file, long sizeBytes, List<ObjectKey> nested) {
+public record Packed(Format format, byte[] bytes, String node, String file, long sizeBytes, List<OwnedKey> nested) {
     /// How the bytes are read. `BYTES` is a byte array as it is.
     public enum Format {
         BYTES,
@@ -15,8 +15,8 @@ public record Value(Format format, byte[] bytes, String node, String file, long 
     }
 
     /// A value that carries its bytes.
-    public static Value inline(Format format, byte[] bytes, List<ObjectKey> nested) {
-        return new Value(format, bytes, "", "", bytes.length, nested);
+    public static Packed inline(Format format, byte[] bytes, List<OwnedKey> nested) {
+        return new Packed(format, bytes, "", "", bytes.length, nested);
     }
 
     public boolean isStored() {

@@ -3,7 +3,7 @@ package io.althing.tasks.node;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.control.Resources;
 import io.althing.tasks.wire.Endpoint;
-import io.althing.tasks.wire.Message;
+import io.althing.tasks.wire.Note;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Lends workers to callers, in the order of their requests, as far as resources allow. A caller then
 /// sends tasks straight to its worker. The lock of the node's endpoint guards this class.
-final class Leases {
+final class WorkerLeases {
     private static final class Lease {
         final String holder;
-        final Message.WantLease request;
+        final Note.WantLease request;
         int bundle;
         boolean toldBusy;
         boolean toldWanted;
@@ -25,7 +25,7 @@ final class Leases {
         WorkerPool.@Nullable Claim claim;
         WorkerPool.@Nullable Worker worker;
 
-        Lease(String holder, Message.WantLease request) {
+        Lease(String holder, Note.WantLease request) {
             this.holder = holder;
             this.request = request;
         }
@@ -37,20 +37,20 @@ final class Leases {
     private final List<Lease> leases = new ArrayList<>();
     private ControlView view = new ControlView(-1, List.of(), List.of(), List.of(), List.of());
 
-    Leases(Endpoint endpoint, ControlView.Node node, WorkerPool pool) {
+    WorkerLeases(Endpoint endpoint, ControlView.Node node, WorkerPool pool) {
         this.endpoint = endpoint;
         this.node = node;
         this.pool = pool;
-        endpoint.on(Message.WantLease.class, (from, request) -> {
+        endpoint.on(Note.WantLease.class, (from, request) -> {
             leases.add(new Lease(from.address(), request));
             schedule();
         });
         endpoint.on(
-                Message.EndLease.class,
+                Note.EndLease.class,
                 (from, end) -> end(
                         lease -> lease.holder.equals(from.address()) && lease.request.id() == end.lease(),
                         end.reusable()));
-        endpoint.on(Message.Blocked.class, (from, message) -> {
+        endpoint.on(Note.Blocked.class, (from, message) -> {
             for (Lease lease : leases) {
                 if (lease.worker != null && lease.worker.address.equals(from.address())) {
                     lease.blocked = message.blocked();
@@ -101,7 +101,7 @@ final class Leases {
                 lease.bundle = bundle.get();
                 lease.claim =
                         new WorkerPool.Claim(job.get(), List.of(), false, worker -> grant(lease, worker), reason -> {
-                            endpoint.send(lease.holder, new Message.Denied(lease.request.id(), reason));
+                            endpoint.send(lease.holder, new Note.Denied(lease.request.id(), reason));
                             end(lease::equals, false);
                         });
                 pool.claim(lease.claim);
@@ -114,20 +114,20 @@ final class Leases {
     private void grant(Lease lease, WorkerPool.Worker worker) {
         lease.worker = worker;
         worker.onEnd = reason -> end(lease::equals, false);
-        endpoint.send(lease.holder, new Message.Granted(lease.request.id(), worker.address));
+        endpoint.send(lease.holder, new Note.Granted(lease.request.id(), worker.address));
     }
 
     private void waitFor(Lease lease) {
         if (!lease.toldBusy) {
             lease.toldBusy = true;
-            endpoint.send(lease.holder, new Message.Busy(lease.request.id()));
+            endpoint.send(lease.holder, new Note.Busy(lease.request.id()));
         }
         for (Lease other : leases) {
             boolean sameQueue =
                     other.holder.equals(lease.holder) && other.request.queue().equals(lease.request.queue());
             if (other.claim != null && !other.toldWanted && !sameQueue) {
                 other.toldWanted = true;
-                endpoint.send(other.holder, new Message.Wanted(other.request.id()));
+                endpoint.send(other.holder, new Note.Wanted(other.request.id()));
             }
         }
     }

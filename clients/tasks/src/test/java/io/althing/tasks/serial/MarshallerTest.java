@@ -20,9 +20,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class ValuesTest {
-    private static final ClassLoader LOADER = ValuesTest.class.getClassLoader();
-    private final Values values = new Values(new AllowList(LOADER, List.of(), ""));
+class MarshallerTest {
+    private static final ClassLoader LOADER = MarshallerTest.class.getClassLoader();
+    private final Marshaller values = new Marshaller(new AllowList(LOADER, List.of(), ""));
 
     record Plain(int number, List<String> texts) {}
 
@@ -80,7 +80,7 @@ class ValuesTest {
 
     @Test
     void classesOutsideTheAllowListAreRefusedAtAnyDepth() {
-        Values narrow = new Values(new AllowList(LOADER, List.of(), "com.example."));
+        Marshaller narrow = new Marshaller(new AllowList(LOADER, List.of(), "com.example."));
         Plain plain = new Plain(1, List.of());
         for (Object value : List.of(
                 plain,
