@@ -69,6 +69,11 @@ public record TargetNetworks(List<Network> networks) {
         return new TargetNetworks(networks);
     }
 
+    /// Returns whether one of the networks has the address. For clients, not for targets.
+    public boolean contains(InetAddress address) {
+        return networks.stream().anyMatch(network -> network.contains(address));
+    }
+
     /// Loopback, link-local and metadata addresses are only allowed by a network of their own, not by
     /// `0.0.0.0/0`: the first lead to this machine, the others to the services that give clouds'
     /// machines their credentials.

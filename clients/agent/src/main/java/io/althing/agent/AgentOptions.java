@@ -2,6 +2,8 @@ package io.althing.agent;
 
 import io.althing.agent.flags.AgentFlags;
 import io.althing.gossip.packet.GossipKeys;
+import io.althing.platform.TargetNetworks;
+import io.althing.protocol.dns.answer.Recursors;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -25,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// @param checkNetworks the networks that health checks may connect to
 /// @param runsScripts whether programs on this machine may register script checks
 /// @param isLeaving whether a stop removes the node with its services from the registry
+/// @param configDirectory has files with services and checks; null for none
+/// @param recursionNetworks the clients that may use the recursors, besides this machine
 record AgentOptions(
         String node,
         List<URI> servers,
@@ -40,7 +44,10 @@ record AgentOptions(
         Path dataDirectory,
         String checkNetworks,
         boolean runsScripts,
-        boolean isLeaving) {
+        boolean isLeaving,
+        @Nullable Path configDirectory,
+        List<InetSocketAddress> recursors,
+        TargetNetworks recursionNetworks) {
     static final String USAGE = """
             usage: althing agent --server URL,... [flags]
 
@@ -58,6 +65,10 @@ record AgentOptions(
                                      loopback accepts localhost, IP addresses and the name in --http
               --dns HOST:PORT        where they find DNS, over UDP and TCP; default: 127.0.0.1:8600
               --domain NAME          the domain of DNS names; default: consul
+              --recursors IP,...     resolvers for names outside of the domain, each with :PORT if that is not 53
+              --recursion-networks NET,...
+                                     networks whose clients may ask for such names, besides this machine
+              --config-dir DIR       Consul's files with services and checks, *.hcl and *.json; changes are noticed
               --datacenter NAME      as the members have it; default: dc1
               --token TOKEN          for the agent's own requests; better in $ALTHING_AGENT_TOKEN
               --data-dir DIR         for the cache and the commands of script checks; default: althing-agent
@@ -99,7 +110,10 @@ record AgentOptions(
                 Path.of(flags.value("data-dir", "althing-agent")),
                 networks.isEmpty() ? ownNetworks : ownNetworks + "," + networks,
                 flags.isSet(SCRIPTS),
-                flags.isSet("leave"));
+                flags.isSet("leave"),
+                flags.file("config-dir"),
+                flags.parsed("recursors", Recursors::parse),
+                flags.parsed("recursion-networks", TargetNetworks::parse));
         flags.end();
         if (gossip.getAddress().isAnyLocalAddress()) {
             throw new IllegalArgumentException("--gossip needs the address at which other agents reach this one");

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -51,13 +52,14 @@ public final class AgentProcess implements AutoCloseable {
     private final HttpServer http;
     private final DnsSockets dns;
     private final LocalChecks checks;
+    private final @Nullable ConfiguredServices configured;
     private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
     private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("agent-timers").daemon(true).factory());
 
-    /// A probe can take seconds, which must not delay health checks.
-    private final ScheduledExecutorService probes = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("agent-probes").daemon(true).factory());
+    /// A probe or a registration can take seconds, which must not delay health checks or each other.
+    private final ScheduledExecutorService probes = Executors.newScheduledThreadPool(
+            2, Thread.ofPlatform().name("agent-probes").daemon(true).factory());
 
     private @Nullable FileTime keysModified;
     private long droppedReported;
@@ -71,6 +73,8 @@ public final class AgentProcess implements AutoCloseable {
         this.registry = new NodeRegistry(servers, options);
         this.gossip = new GossipLoop(options.node(), options.gossipAddress(), sockets, registry);
         var scripts = new ScriptCommands(servers, options);
+        Path definitions = options.configDirectory();
+        this.configured = definitions == null ? null : new ConfiguredServices(servers, scripts, options, definitions);
         this.checks = new LocalChecks(cache, servers, options, scripts, timers);
         this.http = listen("--http", options.http(), address -> HttpServer.create(address, 0));
         http.createContext(
@@ -78,7 +82,7 @@ public final class AgentProcess implements AutoCloseable {
                 new AgentHttpApi(
                         servers,
                         cache,
-                        new OwnAgent(options, gossip, sockets, cache),
+                        new OwnAgent(options, gossip, sockets, cache, configured),
                         scripts,
                         options.node(),
                         new BrowserRules(
@@ -91,7 +95,14 @@ public final class AgentProcess implements AutoCloseable {
                 new CachedDirectory(cache, options.token(), options.dns().getAddress());
         var responder = new DnsResponder(directory, DnsOptions.of(List.of(options.domain()), options.datacenter(), 0));
         var limits = new SourceLimits(SourceLimits.PER_SECOND_DEFAULT, new SecureRandom().nextInt(), System.nanoTime());
-        this.dns = listen("--dns", options.dns(), address -> new DnsSockets(address, responder, limits));
+        this.dns = listen(
+                "--dns",
+                options.dns(),
+                address -> new DnsSockets(
+                        address,
+                        responder,
+                        responder.recursors(options.recursors(), options.recursionNetworks()),
+                        limits));
     }
 
     private interface Binding<T> {
@@ -130,6 +141,9 @@ public final class AgentProcess implements AutoCloseable {
         checks.start();
         gossip.join(options.join());
         http.start();
+        if (configured != null) {
+            probes.scheduleWithFixedDelay(configured::poll, 0, PROBE_SECONDS, TimeUnit.SECONDS);
+        }
         probes.scheduleWithFixedDelay(
                 () -> servers.probe(System.currentTimeMillis()), PROBE_SECONDS, PROBE_SECONDS, TimeUnit.SECONDS);
         timers.scheduleWithFixedDelay(this::reloadKeys, 0, KEY_CHECK_SECONDS, TimeUnit.SECONDS);

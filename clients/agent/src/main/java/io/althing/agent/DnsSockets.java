@@ -1,6 +1,7 @@
 package io.althing.agent;
 
 import io.althing.protocol.dns.answer.DnsResponder;
+import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -8,11 +9,14 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Arrays;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Answers DNS queries over UDP and TCP. Each has a thread of its own, since the first query for a
 /// name waits for a member.
@@ -27,12 +31,15 @@ final class DnsSockets implements AutoCloseable {
     private final DatagramSocket udp;
     private final ServerSocket tcp;
     private final DnsResponder responder;
+    private final Recursors recursors;
     private final SourceLimits sourceLimits;
     private final ListenerThreads listeners = new ListenerThreads();
     private final Semaphore queries = new Semaphore(CONCURRENT_MAX);
     private final Semaphore connections = new Semaphore(CONCURRENT_MAX);
 
-    DnsSockets(InetSocketAddress address, DnsResponder responder, SourceLimits sourceLimits) throws IOException {
+    DnsSockets(InetSocketAddress address, DnsResponder responder, Recursors recursors, SourceLimits sourceLimits)
+            throws IOException {
+        this.recursors = recursors;
         this.responder = responder;
         this.sourceLimits = sourceLimits;
         this.udp = new DatagramSocket(address);
@@ -83,7 +90,7 @@ final class DnsSockets implements AutoCloseable {
 
     /// @param isAdmitted whether the network of the client may receive more than it has sent
     private void respond(byte[] query, InetSocketAddress client, boolean isAdmitted) {
-        byte[] response = isAdmitted ? responder.respond(query, true) : responder.referToTcp(query);
+        byte[] response = isAdmitted ? response(query, client.getAddress(), true) : responder.referToTcp(query);
         if (response != null) {
             sourceLimits.countResponse(client.getAddress(), response.length);
             try {
@@ -92,6 +99,12 @@ final class DnsSockets implements AutoCloseable {
                 LOG.log(System.Logger.Level.DEBUG, "event=dns_not_sent reason=\"{0}\"", e.toString());
             }
         }
+    }
+
+    private byte @Nullable [] response(byte[] query, InetAddress client, boolean isUdp) {
+        byte[] own = responder.respond(query, isUdp);
+        Supplier<byte[]> completion = own == null ? null : recursors.completion(query, own, client, isUdp);
+        return completion == null ? own : completion.get();
     }
 
     private void accept() {
@@ -115,7 +128,7 @@ final class DnsSockets implements AutoCloseable {
             while (true) {
                 byte[] query =
                         TransferDeadline.within(TransferDeadline.TIME_MAX, () -> in.readNBytes(in.readUnsignedShort()));
-                byte[] response = responder.respond(query, false);
+                byte[] response = response(query, socket.getInetAddress(), false);
                 if (response == null) {
                     return;
                 }

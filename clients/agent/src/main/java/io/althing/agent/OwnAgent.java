@@ -2,6 +2,7 @@ package io.althing.agent;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.althing.agent.flags.AgentFlags;
 import io.althing.gossip.message.Agent;
 import io.althing.gossip.message.AgentStatus;
 import io.althing.gossip.packet.PacketError;
@@ -10,6 +11,7 @@ import io.althing.platform.endpoint.RoutePattern;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.consul.filter.Filter;
+import io.althing.protocol.consul.metrics.ConsulMetrics;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -40,7 +42,8 @@ final class OwnAgent {
             new Route("GET", "/v1/agent/self", _ -> ServerResponse.json(self().toString())),
             new Route("GET", "/metrics", _ -> ServerResponse.text(200, metrics())),
             new Route(RoutePattern.ANY_METHOD, "/v1/agent/host", OwnAgent::refuse),
-            new Route(RoutePattern.ANY_METHOD, "/v1/agent/metrics", OwnAgent::refuse),
+            new Route("GET", "/v1/agent/metrics", this::consulMetrics),
+            new Route("PUT", "/v1/agent/reload", _ -> reload()),
             new Route(
                     "PUT",
                     "/v1/agent/join/{}",
@@ -50,8 +53,15 @@ final class OwnAgent {
     private final GossipLoop gossip;
     private final GossipSockets sockets;
     private final QueryCache cache;
+    private final @Nullable ConfiguredServices configured;
 
-    OwnAgent(AgentOptions options, GossipLoop gossip, GossipSockets sockets, QueryCache cache) {
+    OwnAgent(
+            AgentOptions options,
+            GossipLoop gossip,
+            GossipSockets sockets,
+            QueryCache cache,
+            @Nullable ConfiguredServices configured) {
+        this.configured = configured;
         this.options = options;
         this.gossip = gossip;
         this.sockets = sockets;
@@ -76,6 +86,26 @@ final class OwnAgent {
     /// A member would describe its own machine.
     private static ServerResponse refuse(ApiQuery request) {
         return ServerResponse.text(501, "an agent does not serve " + request.path() + ": scrape /metrics on this port");
+    }
+
+    private ServerResponse reload() {
+        return configured == null
+                ? ServerResponse.text(501, "there is nothing to reload: start the agent with --config-dir")
+                : configured.reload();
+    }
+
+    private ServerResponse consulMetrics(ApiQuery request) {
+        var metrics = new ConsulMetrics(AgentFlags.hostName());
+        long alive = gossip.agents().stream()
+                .filter(agent -> agent.status().isLive())
+                .count();
+        metrics.gauge("members.clients", "Agents that are alive.", alive, "datacenter", options.datacenter());
+        metrics.gauge(
+                "memberlist.health.score", "Greater than 0 if this machine seems to be slow.", gossip.localHealth());
+        metrics.gauge("cache.entries_count", "Queries that are kept up to date.", cache.size());
+        return request.value("format").equals("prometheus")
+                ? ServerResponse.text(200, metrics.prometheus())
+                : ServerResponse.json(metrics.json().toString());
     }
 
     private ServerResponse join(String address) {
@@ -107,6 +137,8 @@ final class OwnAgent {
         }
         out.gauge("althing_agent_cached_queries", "Queries that are kept up to date.")
                 .sample(cache.size());
+        out.gauge("althing_agent_config_problems", "Files and definitions in --config-dir that are not in force.")
+                .sample(configured == null ? 0 : configured.problemCount());
         return out.toString();
     }
 

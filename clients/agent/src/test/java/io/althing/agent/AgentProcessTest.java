@@ -189,7 +189,8 @@ class AgentProcessTest {
     void theMachineOfAMemberIsNotShownAsThatOfTheAgent() throws IOException {
         Ports agent = start("n1", port());
         assertThat(send(agent, "GET", "/v1/agent/host").statusCode()).isEqualTo(501);
-        assertThat(send(agent, "GET", "/v1/agent/metrics").body()).contains("scrape /metrics");
+        assertThat(send(agent, "GET", "/v1/agent/metrics?format=prometheus").body())
+                .contains("consul_members_clients{datacenter=\"dc1\"} ");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.protocol.dns.answer.DnsOptions;
 import io.althing.protocol.dns.answer.DnsResponder;
+import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -42,6 +43,7 @@ class DnsSocketsTest {
                 var dns = new DnsSockets(
                         new InetSocketAddress(host, 0),
                         responder(member, directory),
+                        Recursors.NONE,
                         new SourceLimits(1, 7, System.nanoTime()));
                 var socket = new DatagramSocket(0, host)) {
             socket.setSoTimeout((int) TimeUnit.SECONDS.toMillis(30));

@@ -1,5 +1,8 @@
 package io.althing.store;
 
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserRole;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
@@ -11,6 +14,7 @@ import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -175,5 +179,15 @@ final class ModuleWorkspace implements Workspace {
     @Override
     public Runnable savepoint() {
         return pendingState.savepoint();
+    }
+
+    @Override
+    public AuthState auth() {
+        return pendingState.stagedAuth();
+    }
+
+    @Override
+    public void replaceUsersAndRoles(SortedMap<String, User> users, SortedMap<String, UserRole> roles) {
+        pendingState.stage(auth().changed(users, roles));
     }
 }

@@ -60,6 +60,7 @@ final class PendingState {
 
     private byte[] configuration;
     private AuthState authState;
+    private @Nullable AuthState staged;
     private MembershipState membershipState;
 
     private Engine.@Nullable Batch batch;
@@ -128,6 +129,10 @@ final class PendingState {
 
     /// Ends a command: its changes become one revision.
     void endCommand() {
+        if (staged != null) {
+            auth(staged);
+            staged = null;
+        }
         if (leases.hasChanges()) {
             leases.endCommand(batch(), hash, scratch);
         }
@@ -165,6 +170,8 @@ final class PendingState {
     /// keys and leases.
     Runnable savepoint() {
         var savepoints = new ArrayList<Runnable>();
+        AuthState before = staged;
+        savepoints.add(() -> staged = before);
         savepoints.add(leases.savepoint());
         savepoints.add(accounts.savepoint());
         savepoints.add(clients.savepoint());
@@ -297,6 +304,15 @@ final class PendingState {
     void auth(AuthState next) {
         AuthRows.differences(authState, next, this::writeMeta);
         authState = next;
+    }
+
+    AuthState stagedAuth() {
+        return staged == null ? authState : staged;
+    }
+
+    /// As [#auth(AuthState)] at the end of the command, so that a savepoint can take it back.
+    void stage(AuthState next) {
+        staged = next;
     }
 
     void recordAudit(AuditRecord record) {

@@ -24,6 +24,15 @@ public final class PrometheusText {
         return begin(name, help, "histogram");
     }
 
+    /// Its samples have the label `quantile`, and [#totals] ends it.
+    public PrometheusText summary(String name, String help) {
+        return begin(name, help, "summary");
+    }
+
+    public PrometheusText totals(double sum, long count) {
+        return line("_sum", sum).line("_count", count);
+    }
+
     private PrometheusText begin(String name, String help, String type) {
         family = name;
         out.append("# HELP ").append(name).append(' ').append(help).append('\n');

@@ -1,5 +1,8 @@
 package io.althing.platform.state;
 
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserRole;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
@@ -11,6 +14,7 @@ import io.althing.store.watch.KeyEvent;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -188,6 +192,16 @@ public final class Subspace {
         @Override
         public <T> T onAccount(long account, Supplier<T> work) {
             return workspace.onAccount(account, work);
+        }
+
+        @Override
+        public AuthState auth() {
+            return workspace.auth();
+        }
+
+        @Override
+        public void replaceUsersAndRoles(SortedMap<String, User> users, SortedMap<String, UserRole> roles) {
+            workspace.replaceUsersAndRoles(users, roles);
         }
 
         @Override

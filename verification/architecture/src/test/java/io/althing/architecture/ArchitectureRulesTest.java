@@ -105,7 +105,7 @@ class ArchitectureRulesTest {
                 Map.entry("protocol.terraform", BELOW_FEATURES + " feature.stacks"),
                 Map.entry("protocol.etcd", BELOW_FEATURES + " feature.coordination format.snapshot"),
                 Map.entry("protocol.zookeeper", BELOW_FEATURES + " feature.zookeeper"),
-                Map.entry("protocol.consul", BELOW_FEATURES + " feature.registry feature.consul"),
+                Map.entry("protocol.consul", BELOW_FEATURES + " feature.registry feature.consul format.hcl"),
                 Map.entry("protocol.dns", BELOW_FEATURES + " protocol.consul feature.registry feature.consul"),
                 Map.entry("protocol.apollo", BELOW_FEATURES + " feature.config"),
                 Map.entry("protocol.nacos", BELOW_FEATURES + " feature.config feature.registry client"),
@@ -126,7 +126,8 @@ class ArchitectureRulesTest {
                 Map.entry("cli", "client stacks format.hcl"),
                 Map.entry(
                         "agent",
-                        "gossip store platform feature.registry feature.kubernetes protocol.consul protocol.dns"),
+                        "gossip store platform feature.registry feature.kubernetes protocol.consul protocol.dns"
+                                + " format.hcl"),
                 Map.entry("spring", "client"),
                 Map.entry("kafka", "client"),
                 Map.entry("examples", "client"),

@@ -14,6 +14,12 @@ import io.althing.feature.consul.state.ConsulSession;
 import io.althing.feature.consul.state.KvOperation;
 import io.althing.feature.consul.state.KvOperation.Verb;
 import io.althing.feature.consul.state.PreparedQuery;
+import io.althing.feature.consul.state.acl.AclIdentity;
+import io.althing.feature.consul.state.acl.AclLinks;
+import io.althing.feature.consul.state.acl.AclPolicy;
+import io.althing.feature.consul.state.acl.AclRole;
+import io.althing.feature.consul.state.acl.AclRule;
+import io.althing.feature.consul.state.acl.AclToken;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +45,31 @@ record ConsulScenario(Recording log) {
         write(new PutQuery(query(3, "Nearest", kept), null));
         write(new PutQuery(query(4, "deleted", null), null));
         write(new DeleteQuery(new UUID(0, 4), "deleted"));
+        acl();
+    }
+
+    private void acl() {
+        var rules = List.of(
+                new AclRule("key/", true, AclRule.Disposition.READ),
+                new AclRule("key/secret", false, AclRule.Disposition.DENY),
+                new AclRule("service/Shop", false, AclRule.Disposition.WRITE));
+        var identities = List.of(
+                new AclIdentity(false, "shop", List.of(), true), new AclIdentity(true, "node", List.of("dc1"), true));
+        for (int number = 10; number <= 11; number++) {
+            var id = new UUID(0, number);
+            var policy = new AclPolicy(id, "p" + number, "reads", "rules", List.of("dc1"), rules);
+            var role = new AclRole(id, "r" + number, "shop", new AclLinks(List.of(id), List.of(), identities));
+            write(new ConsulRequest.PutAclPolicy(policy, true));
+            write(new ConsulRequest.PutAclRole(role, true));
+            var links = new AclLinks(List.of(id), List.of(id), List.of());
+            var token = new AclToken(id, AclToken.hash("s" + number), "shop", links, true, 1, log.laterMillis());
+            write(new ConsulRequest.PutAclToken(
+                    token, number == 10 ? AclToken.Change.BOOTSTRAP : AclToken.Change.CREATE));
+            write(new ConsulRequest.PutAclToken(token, AclToken.Change.UPDATE));
+        }
+        write(new ConsulRequest.DeleteAclPolicy(new UUID(0, 11)));
+        write(new ConsulRequest.DeleteAclRole(new UUID(0, 11)));
+        write(new ConsulRequest.DeleteAclToken(new UUID(0, 11)));
     }
 
     private void write(ConsulRequest request) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The flags of an agent. Each is taken once, and [#end] refuses the rest. Methods throw an
@@ -41,6 +42,15 @@ public final class AgentFlags {
     public String value(String name, String otherwise) {
         String value = flags.remove(name);
         return value == null ? otherwise : value;
+    }
+
+    /// @param parser gets the empty text for a flag that is not given
+    public <T> T parsed(String name, Function<String, T> parser) {
+        try {
+            return parser.apply(value(name, ""));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--" + name + " " + e.getMessage(), e);
+        }
     }
 
     public boolean isSet(String name) {

@@ -59,6 +59,28 @@ public final class Histogram {
         public long count() {
             return cumulative[cumulative.length - 1];
         }
+
+        /// Estimates a quantile from 0 to 1, as if the values of a bucket were spread evenly. Returns NaN
+        /// if there are none.
+        public double quantile(double quantile) {
+            double rank = quantile * count();
+            for (int i = 0; i < cumulative.length; i++) {
+                long below = i == 0 ? 0 : cumulative[i - 1];
+                if (cumulative[i] > below && cumulative[i] >= rank) {
+                    double from = i == 0 ? 0 : bounds[i - 1];
+                    double width = Double.isInfinite(bounds[i]) ? 0 : bounds[i] - from;
+                    return from + width * (rank - below) / (cumulative[i] - below);
+                }
+            }
+            return Double.NaN;
+        }
+
+        /// Adds values with the same bounds, or with the factor -1 takes earlier ones away.
+        public Values plus(Values other, int factor) {
+            long[] both = new long[cumulative.length];
+            Arrays.setAll(both, i -> cumulative[i] + factor * other.cumulative[i]);
+            return new Values(bounds, both, sum + factor * other.sum);
+        }
     }
 
     public Values values() {

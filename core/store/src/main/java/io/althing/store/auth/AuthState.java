@@ -126,7 +126,7 @@ public final class AuthState {
         return changed(without, fewer);
     }
 
-    private AuthState changed(SortedMap<String, User> nextUsers, SortedMap<String, UserRole> nextRoles) {
+    public AuthState changed(SortedMap<String, User> nextUsers, SortedMap<String, UserRole> nextRoles) {
         return new AuthState(isEnabled, revision + 1, tokenKey, nextUsers, nextRoles);
     }
 }

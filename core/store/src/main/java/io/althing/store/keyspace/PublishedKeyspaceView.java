@@ -91,4 +91,9 @@ public record PublishedKeyspaceView(
     public List<Bytes> leaseKeys(long id) {
         return LeaseAttachment.keysOf(attachments, id, state.number());
     }
+
+    @Override
+    public long liveBytes() {
+        return state.liveBytes();
+    }
 }

@@ -39,6 +39,13 @@ public interface KeyspaceView {
     /// How many keys there are in a range; costs little, however many they are.
     int count(KeyRange range);
 
+    /// The bytes of all keys and values. Costs little in a state that the store has published.
+    default long liveBytes() {
+        return range(new KeyRange(Bytes.EMPTY, null), Integer.MAX_VALUE).stream()
+                .mapToLong(pair -> (long) pair.key().length() + pair.value().length())
+                .sum();
+    }
+
     /// Whether this lease exists.
     boolean hasLease(long id);
 

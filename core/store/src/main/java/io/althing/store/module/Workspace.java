@@ -1,7 +1,11 @@
 package io.althing.store.module;
 
+import io.althing.store.auth.AuthState;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserRole;
 import io.althing.store.data.Bytes;
 import java.time.Duration;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 
 /// What a state machine module may change. All changes of one command make one revision.
@@ -83,6 +87,13 @@ public interface Workspace extends KeyspaceView {
             return true;
         });
     }
+
+    /// Returns the users and roles, with the changes of this command.
+    AuthState auth();
+
+    /// Replaces all users and roles, for a module that derives some of them from its own rows. The
+    /// module must charge the budget, and keep its callers from gaining permissions that are not its own.
+    void replaceUsersAndRoles(SortedMap<String, User> users, SortedMap<String, UserRole> roles);
 
     /// Returns what takes back all changes of this request that come after this call, for a module
     /// that finds out in the middle of them that it has to refuse the request.

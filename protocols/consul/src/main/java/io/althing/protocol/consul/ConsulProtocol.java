@@ -38,22 +38,23 @@ final class ConsulProtocol implements Protocol {
 
     /// @param ready registers the node of this member; completes when that is done
     /// @throws IOException if the certificate authorities of another data centre cannot be read
-    ConsulProtocol(ProtocolContext context, Supplier<CompletableFuture<Void>> ready) throws IOException {
+    ConsulProtocol(ProtocolContext context, Supplier<CompletableFuture<Void>> ready, boolean isBootstrapOpen)
+            throws IOException {
         this.requestBytesMax = context.options().requestBytesMax();
         var queries = new QueryRunner(context);
         var authenticator = new ConsulAuthenticator(context);
         var memory = new ResponseMemory(context.responseBudget());
         this.otherDatacenters = new OtherDatacenters(context, memory);
         var environment = new ApiEnvironment(context, authenticator, queries, memory, otherDatacenters, metrics, ready);
-        this.api = new ConsulApi(environment, routes());
+        this.api = new ConsulApi(environment, routes(isBootstrapOpen));
     }
 
-    private static List<ApiRoute> routes() {
+    private static List<ApiRoute> routes(boolean isBootstrapOpen) {
         return Stream.of(
                         StatusRoutes.all(),
                         OperatorRoutes.all(),
                         CoordinateRoutes.all(),
-                        AclRoutes.all(),
+                        AclRoutes.all(isBootstrapOpen),
                         AgentRoutes.all(),
                         CatalogRoutes.all(),
                         HealthRoutes.all(),

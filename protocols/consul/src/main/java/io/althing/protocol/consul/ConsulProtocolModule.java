@@ -28,6 +28,9 @@ public final class ConsulProtocolModule implements ProtocolModule {
             "metadata of this member's node, as key=value,key=value",
             ConsulProtocolModule::parseLabels);
 
+    static final ProtocolSetting<Boolean> OPEN_BOOTSTRAP = ProtocolSetting.flag(
+            "open-bootstrap", false, "let any client create the first ACL token, without a login, as Consul does");
+
     @Override
     public String name() {
         return "consul";
@@ -35,13 +38,13 @@ public final class ConsulProtocolModule implements ProtocolModule {
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(LISTEN_URLS, NODE_ID, NODE_META);
+        return List.of(LISTEN_URLS, NODE_ID, NODE_META, OPEN_BOOTSTRAP);
     }
 
     @Override
     public Protocol start(ProtocolContext context, ProtocolSettings settings) throws IOException {
         var node = NodeRegistration.of(context);
-        var protocol = new ConsulProtocol(context, node::request);
+        var protocol = new ConsulProtocol(context, node::request, settings.get(OPEN_BOOTSTRAP));
         var labels = new TreeMap<>(settings.get(NODE_META));
         labels.put("consul-network-segment", "");
         labels.put("consul-version", AgentRoutes.API_VERSION);

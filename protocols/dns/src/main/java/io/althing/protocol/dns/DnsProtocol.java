@@ -9,6 +9,7 @@ import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.dns.answer.DnsResponder;
+import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
 import io.althing.store.data.Limit;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -38,11 +39,17 @@ final class DnsProtocol implements Protocol {
     private final ThreadPoolExecutor thread;
     private final DnsQueries queries;
 
-    DnsProtocol(ProtocolContext context, DnsResponder responder, SourceLimits sourceLimits) {
+    DnsProtocol(ProtocolContext context, DnsResponder responder, Recursors recursors, SourceLimits sourceLimits) {
         this.thread = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(WAITING_QUERIES_MAX), context.threads("dns"));
-        this.queries =
-                new DnsQueries(thread, responder, sourceLimits, () -> admit(context), () -> awaitMemberNode(context));
+        this.queries = new DnsQueries(
+                thread,
+                context.blockingExecutor(),
+                responder,
+                recursors,
+                sourceLimits,
+                () -> admit(context),
+                () -> awaitMemberNode(context));
     }
 
     /// All queries are of the user for anonymous clients.

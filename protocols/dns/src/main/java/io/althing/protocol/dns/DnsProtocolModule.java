@@ -5,12 +5,15 @@ import io.althing.platform.Datacenters;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
+import io.althing.platform.TargetNetworks;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.dns.answer.DnsOptions;
 import io.althing.protocol.dns.answer.DnsResponder;
+import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 
@@ -34,6 +37,14 @@ public final class DnsProtocolModule implements ProtocolModule {
             Integer.MAX_VALUE,
             "most responses a second over UDP to a network (/24, or /56 for IPv6); others are referred to TCP");
 
+    static final ProtocolSetting<List<InetSocketAddress>> RECURSORS = new ProtocolSetting<>(
+            "recursors", "", "resolvers for other names, as IP or IP:PORT, separated by commas", Recursors::parse);
+    static final ProtocolSetting<TargetNetworks> RECURSION_NETWORKS = new ProtocolSetting<>(
+            "recursion-networks",
+            "",
+            "networks whose clients may ask for other names, besides this machine",
+            TargetNetworks::parse);
+
     @Override
     public String name() {
         return "dns";
@@ -41,7 +52,7 @@ public final class DnsProtocolModule implements ProtocolModule {
 
     @Override
     public List<ProtocolSetting<?>> settings() {
-        return List.of(LISTEN_UDP, LISTEN_TCP, DOMAINS, TTL, UDP_LIMIT);
+        return List.of(LISTEN_UDP, LISTEN_TCP, DOMAINS, TTL, UDP_LIMIT, RECURSORS, RECURSION_NETWORKS);
     }
 
     private static List<String> parseDomains(String value) {
@@ -63,9 +74,11 @@ public final class DnsProtocolModule implements ProtocolModule {
                 Datacenters.of(context).local(),
                 settings.get(TTL).toSeconds());
         int salt = (int) context.member().randomId();
+        var responder = new DnsResponder(directory, options);
         return new DnsProtocol(
                 context,
-                new DnsResponder(directory, options),
+                responder,
+                responder.recursors(settings.get(RECURSORS), settings.get(RECURSION_NETWORKS)),
                 new SourceLimits(settings.get(UDP_LIMIT), salt, System.nanoTime()));
     }
 }

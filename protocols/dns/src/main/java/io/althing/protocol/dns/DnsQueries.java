@@ -4,6 +4,7 @@ import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.dns.answer.DnsResponder;
+import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
@@ -24,7 +25,9 @@ final class DnsQueries implements MetricsSource {
     private static final int CODE_BITS = 0xf;
 
     private final Executor thread;
+    private final Executor blocking;
     private final DnsResponder responder;
+    private final Recursors recursors;
     private final SourceLimits sourceLimits;
     private final Supplier<ClientMeter> admission;
     private final LongAdder[] responses =
@@ -37,31 +40,48 @@ final class DnsQueries implements MetricsSource {
     private @Nullable Runnable beforeFirst;
 
     /// @param thread runs one task at a time
+    /// @param blocking runs tasks that wait for a recursor
     /// @param admission charges a query to its user, or throws if that is above a limit
     /// @param beforeFirst runs on that thread before the first response
     DnsQueries(
             Executor thread,
+            Executor blocking,
             DnsResponder responder,
+            Recursors recursors,
             SourceLimits sourceLimits,
             Supplier<ClientMeter> admission,
             Runnable beforeFirst) {
         this.admission = admission;
         this.beforeFirst = beforeFirst;
         this.thread = thread;
+        this.blocking = blocking;
+        this.recursors = recursors;
         this.responder = responder;
         this.sourceLimits = sourceLimits;
     }
 
     /// @param respond not called if the query deserves no response
     /// @return false if too many queries wait
-    boolean receive(ByteBuf query, @Nullable InetAddress udpSource, Consumer<ByteBuf> respond) {
+    boolean receive(ByteBuf query, InetAddress source, boolean isUdp, Consumer<ByteBuf> respond) {
         byte[] bytes = ByteBufUtil.getBytes(query);
+        Consumer<byte[]> send = response -> {
+            responses[response[3] & CODE_BITS].increment();
+            if (isUdp) {
+                sourceLimits.countResponse(source, response.length);
+            }
+            respond.accept(Unpooled.wrappedBuffer(response));
+        };
         try {
             thread.execute(() -> {
-                byte[] response = response(bytes, udpSource);
-                if (response != null) {
-                    responses[response[3] & CODE_BITS].increment();
-                    respond.accept(Unpooled.wrappedBuffer(response));
+                byte[] response = response(bytes, isUdp ? source : null);
+                if (response == null) {
+                    return;
+                }
+                Supplier<byte[]> completion = recursors.completion(bytes, response, source, isUdp);
+                if (completion == null) {
+                    send.accept(response);
+                } else {
+                    blocking.execute(() -> send.accept(completion.get()));
                 }
             });
             return true;
@@ -90,9 +110,6 @@ final class DnsQueries implements MetricsSource {
         }
         byte[] response = responder.respond(query, udpSource != null);
         meter.transferred((long) query.length + (response == null ? 0 : response.length));
-        if (udpSource != null && response != null) {
-            sourceLimits.countResponse(udpSource, response.length);
-        }
         return response;
     }
 

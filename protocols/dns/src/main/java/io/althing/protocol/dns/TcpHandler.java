@@ -3,6 +3,8 @@ package io.althing.protocol.dns;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import org.xbill.DNS.Header;
 
 /// Queries over TCP. A client may send several before it has the first response (RFC 7766).
@@ -20,8 +22,11 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
         if (!context.channel().isOpen()) {
             return;
         }
+        InetAddress source = context.channel().remoteAddress() instanceof InetSocketAddress remote
+                ? remote.getAddress()
+                : InetAddress.getLoopbackAddress();
         // A stream of zeros is an empty message for each two bytes, which would fill the queue of all clients.
-        if (query.readableBytes() < Header.LENGTH || !queries.receive(query, null, context::writeAndFlush)) {
+        if (query.readableBytes() < Header.LENGTH || !queries.receive(query, source, false, context::writeAndFlush)) {
             context.close();
         }
     }

@@ -21,6 +21,7 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
             queries.receive(
                     datagram.content(),
                     sender.getAddress(),
+                    true,
                     response -> context.writeAndFlush(new DatagramPacket(response, sender)));
         }
     }

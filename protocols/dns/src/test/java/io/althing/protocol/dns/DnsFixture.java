@@ -10,6 +10,7 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.dns.answer.DnsDirectory;
 import io.althing.protocol.dns.answer.DnsOptions;
 import io.althing.protocol.dns.answer.DnsResponder;
+import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -44,7 +45,8 @@ final class DnsFixture implements AutoCloseable {
 
     DnsFixture(DnsDirectory directory) {
         var responder = new DnsResponder(directory, DnsOptions.of(List.of("consul"), "dc1", 0));
-        this.protocol = new DnsProtocol(context, responder, new SourceLimits(100, 0, System.nanoTime()));
+        this.protocol =
+                new DnsProtocol(context, responder, Recursors.NONE, new SourceLimits(100, 0, System.nanoTime()));
         this.tcp = listenTcp();
         this.udp = listenUdp();
     }

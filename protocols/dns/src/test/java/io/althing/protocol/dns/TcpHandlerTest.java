@@ -15,7 +15,7 @@ class TcpHandlerTest {
         List<Runnable> queue = new ArrayList<>();
         var channel = new EmbeddedChannel(
                 new LengthFieldBasedFrameDecoder(1 << 16, 0, 2, 0, 2),
-                new TcpHandler(new DnsQueries(queue::add, null, null, null, null)));
+                new TcpHandler(new DnsQueries(queue::add, null, null, null, null, null, null)));
         byte[] header = new byte[14];
         header[1] = 12;
 

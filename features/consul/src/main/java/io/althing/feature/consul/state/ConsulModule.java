@@ -12,10 +12,14 @@ import static io.althing.feature.consul.state.ConsulTables.SESSIONS;
 import io.althing.feature.consul.state.ConsulResponse.Reason;
 import io.althing.feature.consul.state.ConsulTables.Change;
 import io.althing.feature.consul.state.KvOperation.Verb;
+import io.althing.feature.consul.state.acl.AclRule;
+import io.althing.feature.consul.state.acl.AclTables;
+import io.althing.feature.consul.state.acl.AclWriter;
 import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
+import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -30,8 +34,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The state machine of Consul's keys, sessions, events and prepared queries. It has no background
-/// work: sessions and lock delays end with leases.
+/// The state machine of Consul's keys, sessions, events, prepared queries and ACLs. It has no
+/// background work: sessions, lock delays and tokens end with leases.
 public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     public static final int NUMBER = 4;
     public static final ConsulModule MACHINE = new ConsulModule();
@@ -40,7 +44,11 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     private static final int EVENTS_MAX = 256;
 
     private ConsulModule() {
-        super(NUMBER, "consul", ConsulRequest.class, ConsulTables.ALL);
+        super(
+                NUMBER,
+                "consul",
+                ConsulRequest.class,
+                Stream.concat(ConsulTables.ALL.stream(), AclTables.ALL.stream()).toList());
     }
 
     @Override
@@ -56,6 +64,15 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
             case ConsulRequest.DestroySession(var id, var node) -> destroySession(id, node, keys);
             case ConsulRequest.PutQuery(var query, var replaces) -> putQuery(query, replaces, keys);
             case ConsulRequest.DeleteQuery(var id, var name) -> deleteQuery(id, name, keys);
+            case ConsulRequest.PutAclPolicy(var policy, var isNew) ->
+                AclWriter.change(keys, acl -> acl.putPolicy(policy, isNew));
+            case ConsulRequest.DeleteAclPolicy(var id) -> AclWriter.change(keys, acl -> acl.deletePolicy(id));
+            case ConsulRequest.PutAclRole(var role, var isNew) ->
+                AclWriter.change(keys, acl -> acl.putRole(role, isNew));
+            case ConsulRequest.DeleteAclRole(var id) -> AclWriter.change(keys, acl -> acl.deleteRole(id));
+            case ConsulRequest.PutAclToken(var token, var change) ->
+                AclWriter.change(keys, acl -> acl.putToken(token, change));
+            case ConsulRequest.DeleteAclToken(var id) -> AclWriter.change(keys, acl -> acl.deleteToken(id));
         }
         return new ConsulResponse.Done(keys.revision(), List.of());
     }
@@ -87,6 +104,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     @Override
     public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
         sessionOf(lease, keys).forEach(session -> sessionEnds(session, keys));
+        AclWriter.leaseEnded(lease, keys);
     }
 
     /// The store deletes the session and its queries with the lease.
@@ -193,6 +211,31 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
                         ConsulView.nameOfQuery(AsciiCase.lower(query.name())),
                         ConsulView.nameOfQuery(Objects.requireNonNullElse(replaces, query.name())));
             case ConsulRequest.DeleteQuery(var _, var name) -> writing(ConsulView.nameOfQuery(name));
+            case ConsulRequest.PutAclPolicy _,
+                    ConsulRequest.PutAclRole _,
+                    ConsulRequest.PutAclToken _,
+                    ConsulRequest.DeleteAclPolicy _,
+                    ConsulRequest.DeleteAclRole _,
+                    ConsulRequest.DeleteAclToken _ -> writing(Bytes.utf8(AclRule.ACL));
+        };
+    }
+
+    @Override
+    protected @Nullable AuditAction auditOf(ConsulRequest request) {
+        return switch (request) {
+            case ConsulRequest.PutAclPolicy(var policy, var _) ->
+                new AuditAction("consul.policy.put", policy.id().toString(), policy.name());
+            case ConsulRequest.PutAclRole(var role, var _) ->
+                new AuditAction("consul.role.put", role.id().toString(), role.name());
+            case ConsulRequest.PutAclToken(var token, var change) ->
+                new AuditAction(
+                        "consul.token." + AsciiCase.lower(change.name()),
+                        token.accessor().toString(),
+                        token.description());
+            case ConsulRequest.DeleteAclPolicy(var id) -> new AuditAction("consul.policy.delete", id.toString(), "");
+            case ConsulRequest.DeleteAclRole(var id) -> new AuditAction("consul.role.delete", id.toString(), "");
+            case ConsulRequest.DeleteAclToken(var id) -> new AuditAction("consul.token.delete", id.toString(), "");
+            default -> null;
         };
     }
 
@@ -240,6 +283,9 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
             case ConsulRequest.Execute(var operations) ->
                 operations.stream().anyMatch(each -> each.verb().takesSpace());
             case ConsulRequest.FireEvent _, ConsulRequest.PutQuery _ -> true;
+            case ConsulRequest.PutAclPolicy _, ConsulRequest.PutAclRole _, ConsulRequest.PutAclToken _ -> true;
+            case ConsulRequest.DeleteAclPolicy _, ConsulRequest.DeleteAclRole _, ConsulRequest.DeleteAclToken _ ->
+                false;
             case ConsulRequest.CreateSession _, ConsulRequest.DestroySession _, ConsulRequest.DeleteQuery _ -> false;
         };
     }

@@ -196,4 +196,8 @@ public final class ConsulView {
     public Stream<String> keyNames(String prefix) {
         return ConsulTables.ENTRIES.startingWith(prefix).scan(keys).map(Row::key);
     }
+
+    public int keyCount() {
+        return ENTRIES.all().count(keys);
+    }
 }

@@ -1,72 +1,72 @@
 package io.althing.protocol.consul.acl;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import io.althing.feature.consul.state.ConsulRequest;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
-import io.althing.store.auth.User;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/// `/v1/acl`: what clients ask about their own token. Users, roles and permissions are those of the
-/// cluster, which `althing ctl` changes.
+/// `/v1/acl`: policies, roles and tokens. They stand for users and roles of the cluster, so they are
+/// served while its authentication is on.
 public final class AclRoutes {
     private AclRoutes() {}
 
-    public static List<ApiRoute> all() {
-        return List.of(
-                ApiRoute.filtered("/v1/acl/token/self", AclRoutes::self),
-                ApiRoute.get("/v1/acl/{*}", AclRoutes::refuse),
-                ApiRoute.put("/v1/acl/{*}", AclRoutes::refuse),
-                new ApiRoute("POST", "/v1/acl/{*}", RouteAccess.USER, AclRoutes::refuse),
-                ApiRoute.delete("/v1/acl/{*}", AclRoutes::refuse));
+    /// @param isBootstrapOpen whether a client without a token may create the first one
+    public static List<ApiRoute> all(boolean isBootstrapOpen) {
+        return Stream.of(
+                        new ApiRoute(
+                                "PUT",
+                                "/v1/acl/bootstrap",
+                                isBootstrapOpen ? RouteAccess.PUBLIC : RouteAccess.USER,
+                                call -> AclWrites.bootstrap(call, isBootstrapOpen)),
+                        ApiRoute.filtered("/v1/acl/token/self", AclReads::self),
+                        ApiRoute.get("/v1/acl/tokens", AclReads::tokens),
+                        ApiRoute.get("/v1/acl/token/{}", AclReads::token),
+                        ApiRoute.put("/v1/acl/token", call -> new AclWrites(call).createToken()),
+                        ApiRoute.put("/v1/acl/token/{}", call -> new AclWrites(call).updateToken()),
+                        ApiRoute.put("/v1/acl/token/{}/clone", call -> new AclWrites(call).cloneToken()),
+                        deletion("/v1/acl/token/{}", ConsulRequest.DeleteAclToken::new),
+                        ApiRoute.get("/v1/acl/policies", AclReads::policies),
+                        ApiRoute.get("/v1/acl/policy/name/{*}", AclReads::policyNamed),
+                        ApiRoute.get("/v1/acl/policy/{}", AclReads::policy),
+                        ApiRoute.put("/v1/acl/policy", call -> new AclWrites(call).putPolicy("")),
+                        ApiRoute.put("/v1/acl/policy/{}", call -> new AclWrites(call).putPolicy(call.part(0))),
+                        deletion("/v1/acl/policy/{}", ConsulRequest.DeleteAclPolicy::new),
+                        ApiRoute.get("/v1/acl/roles", AclReads::roles),
+                        ApiRoute.get("/v1/acl/role/name/{*}", AclReads::roleNamed),
+                        ApiRoute.get("/v1/acl/role/{}", AclReads::role),
+                        ApiRoute.put("/v1/acl/role", call -> new AclWrites(call).putRole("")),
+                        ApiRoute.put("/v1/acl/role/{}", call -> new AclWrites(call).putRole(call.part(0))),
+                        deletion("/v1/acl/role/{}", ConsulRequest.DeleteAclRole::new),
+                        ApiRoute.get("/v1/acl/{*}", AclRoutes::refuse),
+                        ApiRoute.put("/v1/acl/{*}", AclRoutes::refuse),
+                        new ApiRoute("POST", "/v1/acl/{*}", RouteAccess.USER, AclRoutes::refuse),
+                        ApiRoute.delete("/v1/acl/{*}", AclRoutes::refuse))
+                .map(AclRoutes::withAuthentication)
+                .toList();
     }
 
-    private static void requireAuthentication(ApiCall call) {
-        if (!call.environment().member().store().auth().isEnabled()) {
-            throw new ApiException(401, "ACL support disabled");
-        }
+    private static ApiRoute deletion(String path, Function<UUID, ConsulRequest> request) {
+        return ApiRoute.delete(path, call -> new AclWrites(call).delete(request));
+    }
+
+    private static ApiRoute withAuthentication(ApiRoute route) {
+        return new ApiRoute(route.method(), route.pattern(), route.access(), call -> {
+            if (!call.environment().member().store().auth().isEnabled()) {
+                throw new ApiException(401, "ACL support disabled");
+            }
+            route.handler().accept(call);
+        });
     }
 
     private static void refuse(ApiCall call) {
-        requireAuthentication(call);
         throw new ApiException(
                 501,
-                "users and permissions of this cluster are changed with \"althing ctl user\" and \"althing ctl role\"");
-    }
-
-    private static void self(ApiCall call) {
-        requireAuthentication(call);
-        String name = call.caller().user();
-        User user =
-                name == null ? null : call.environment().member().store().auth().user(name);
-        if (user == null) {
-            throw new ApiException(403, "ACL not found");
-        }
-        var roles = new JsonArray();
-        for (String role : user.roles()) {
-            var json = new JsonObject();
-            json.addProperty("ID", id("role " + role));
-            json.addProperty("Name", role);
-            roles.add(json);
-        }
-        var token = new JsonObject();
-        token.addProperty("AccessorID", id("user " + user.name()));
-        token.addProperty("SecretID", call.token());
-        token.addProperty("Description", user.name());
-        token.add("Policies", new JsonArray());
-        token.add("Roles", roles);
-        token.addProperty("Local", false);
-        token.addProperty("CreateIndex", 1);
-        token.addProperty("ModifyIndex", Math.max(1, user.passwordRevision()));
-        call.respond(token);
-    }
-
-    /// Clients expect UUIDs.
-    private static String id(String name) {
-        return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString();
+                "auth methods, binding rules, templated policies, replication and the ACLs of Consul before 1.4 are"
+                        + " not supported: create tokens with /v1/acl/token");
     }
 }

@@ -1,6 +1,5 @@
 package io.althing.protocol.consul.agent;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryView;
@@ -13,12 +12,12 @@ import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.ApiRoute;
 import io.althing.protocol.consul.json.JsonLists;
+import io.althing.protocol.consul.metrics.MemberReadings;
 import io.althing.raft.RaftRole;
 import io.althing.store.data.Bytes;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,11 +36,12 @@ public final class AgentRoutes {
     private AgentRoutes() {}
 
     public static List<ApiRoute> all() {
+        var readings = new MemberReadings();
         var own = List.of(
                 aboutAgent("/v1/agent/self", AgentRoutes::self),
                 ApiRoute.ofPublic("/v1/agent/version", AgentRoutes::version),
                 aboutAgent("/v1/agent/host", AgentRoutes::host),
-                aboutAgent("/v1/agent/metrics", AgentRoutes::metrics),
+                aboutAgent("/v1/agent/metrics", call -> readings.respond(call, hostName())),
                 ApiRoute.filtered("/v1/agent/members", AgentRoutes::members),
                 ApiRoute.put("/v1/agent/join/{*}", AgentRoutes::join),
                 ApiRoute.put("/v1/agent/force-leave/{*}", AgentRoutes::forceLeave),
@@ -50,7 +50,9 @@ public final class AgentRoutes {
                         "/v1/agent/leave",
                         "a member does not leave its cluster through this API: use \"althing ctl member remove\""),
                 ApiRoute.refused(
-                        "PUT", "/v1/agent/reload", "settings are not read again through this API: restart the process"),
+                        "PUT",
+                        "/v1/agent/reload",
+                        "a member reads no files with services: send this to an agent with --config-dir, or restart the member"),
                 ApiRoute.refused("PUT", "/v1/agent/token/{}", "tokens are not kept: send one with each request"),
                 ApiRoute.ofPublic("/v1/agent/connect/{*}", AgentRoutes::connect),
                 ApiRoute.ofPublic("/v1/connect/{*}", AgentRoutes::connect));
@@ -190,31 +192,6 @@ public final class AgentRoutes {
         } catch (UnknownHostException _) {
             return "localhost";
         }
-    }
-
-    /// Only what clients check the agent with; `/metrics` on the client port has all metrics.
-    private static void metrics(ApiCall call) {
-        if (call.parameter("format").equals("prometheus")) {
-            // The status of a Consul that has this format turned off, as it has by default.
-            throw new ApiException(
-                    415,
-                    "Prometheus is not served here, as there are no metrics with Consul's names:"
-                            + " scrape /metrics on the client port of a member, or on the HTTP port of an agent");
-        }
-        Runtime runtime = Runtime.getRuntime();
-        var gauge = new JsonObject();
-        gauge.addProperty("Name", "consul." + hostName() + ".runtime.alloc_bytes");
-        gauge.addProperty("Value", runtime.totalMemory() - runtime.freeMemory());
-        gauge.add("Labels", new JsonObject());
-        var gauges = new JsonArray();
-        gauges.add(gauge);
-        var metrics = new JsonObject();
-        metrics.addProperty("Timestamp", Instant.now().toString());
-        metrics.add("Gauges", gauges);
-        for (String empty : List.of("Points", "Counters", "Samples")) {
-            metrics.add(empty, new JsonArray());
-        }
-        call.respond(metrics);
     }
 
     /// Only this member's own address is joined already, whatever the state of the others.

@@ -230,9 +230,12 @@ public final class ApiCall {
     /// @param done takes the result and responds; may throw an [ApiException]. It must expect
     ///     refusals of state machine modules
     public void write(Command command, Consumer<CommandResult> done) {
-        environment
-                .member()
-                .write(command.onBehalfOf(caller), outcome -> run(() -> done.accept(ApiErrors.resultOf(outcome))));
+        submit(command.onBehalfOf(caller), done);
+    }
+
+    /// As [#write], for a command that has its user already.
+    public void submit(Command command, Consumer<CommandResult> done) {
+        environment.member().write(command, outcome -> run(() -> done.accept(ApiErrors.resultOf(outcome))));
     }
 
     /// Reads linearizably, once. If that fails, the client gets the error.

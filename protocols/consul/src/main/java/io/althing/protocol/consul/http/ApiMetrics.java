@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// Counts requests and errors. Any thread.
 public final class ApiMetrics {
     private static final int ERROR_MIN = 400;
+    private static final int FAILURE_MIN = 500;
 
     private final Map<String, LongAdder> requests = new ConcurrentSkipListMap<>();
     private final Map<Integer, LongAdder> errors = new ConcurrentSkipListMap<>();
@@ -21,6 +22,18 @@ public final class ApiMetrics {
         if (status >= ERROR_MIN) {
             errors.computeIfAbsent(status, _ -> new LongAdder()).increment();
         }
+    }
+
+    public long requests() {
+        return requests.values().stream().mapToLong(LongAdder::sum).sum();
+    }
+
+    /// Returns how many requests the cluster could not serve.
+    public long failures() {
+        return errors.entrySet().stream()
+                .filter(each -> each.getKey() >= FAILURE_MIN)
+                .mapToLong(each -> each.getValue().sum())
+                .sum();
     }
 
     public void write(PrometheusText out) {

@@ -1,19 +1,32 @@
 package io.althing.protocol.consul.http;
 
+import io.althing.feature.consul.state.ConsulModule;
+import io.althing.feature.consul.state.acl.AclToken;
+import io.althing.feature.consul.state.acl.AclView;
+import io.althing.node.Member;
+import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.grpc.Status;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Finds the user of a request by its token: that of a login, or `user:password`.
+/// Finds the user of a request by its token: the secret of an ACL token, the token of a login, or
+/// `user:password`.
 public final class ConsulAuthenticator {
+    private final Member member;
+    private final ClientAuthentication authentication;
     private final TokenCallers callers;
 
     public ConsulAuthenticator(ProtocolContext context) {
-        this.callers = new TokenCallers(context.member(), context.authentication("consul"));
+        this.member = context.member();
+        this.authentication = context.authentication("consul");
+        this.callers = new TokenCallers(member, authentication);
     }
 
     /// @param token empty for none
@@ -25,13 +38,51 @@ public final class ConsulAuthenticator {
             ClientConnection client,
             Consumer<Caller> then,
             Consumer<ApiException> refused) {
-        callers.find(access, token, client).whenComplete((caller, error) -> {
-            if (error == null) {
-                then.accept(caller);
-            } else {
-                refused.accept(errorOf(error, token));
+        identify(access, token.equals(AclToken.ANONYMOUS_SECRET) ? "" : token, client)
+                .whenComplete((caller, error) -> {
+                    if (error == null) {
+                        then.accept(caller);
+                    } else {
+                        refused.accept(errorOf(error, token));
+                    }
+                });
+    }
+
+    private CompletableFuture<Caller> identify(RouteAccess access, String token, ClientConnection client) {
+        if (token.isEmpty() || token.contains(":") || !member.store().auth().isEnabled()) {
+            return callers.find(access, token, client);
+        }
+        Optional<Caller> known = holderOf(token);
+        if (known.isPresent()) {
+            return CompletableFuture.completedFuture(known.get())
+                    .thenApply(caller -> authentication.require(access, caller, client.meter()));
+        }
+        return callers.find(access, token, client).exceptionallyCompose(error -> {
+            if (Status.fromThrowable(error).getCode() != Status.Code.UNAUTHENTICATED) {
+                return CompletableFuture.failedFuture(error);
             }
+            // Another member may have acknowledged the token a moment ago.
+            var read = new CompletableFuture<Outcome<?>>();
+            member.awaitLinearizable(read::complete);
+            return read.thenApply(outcome -> authentication.require(
+                    access,
+                    holderOf(token)
+                            .orElseThrow(() -> (outcome instanceof Outcome.Answered<?>
+                                            ? Status.UNAUTHENTICATED
+                                            : Status.UNAVAILABLE)
+                                    .asRuntimeException()),
+                    client.meter()));
         });
+    }
+
+    /// An operator can also revoke a token by deleting its user.
+    private Optional<Caller> holderOf(String secret) {
+        var store = member.store();
+        return new AclView(store.keys(ConsulModule.NUMBER))
+                .accessorOf(secret, member.majorityClock().millis())
+                .map(AclToken::userOf)
+                .filter(user -> store.auth().user(user) != null)
+                .map(Caller::of);
     }
 
     private static ApiException errorOf(Throwable error, String token) {

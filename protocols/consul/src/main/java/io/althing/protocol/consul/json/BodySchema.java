@@ -64,6 +64,9 @@ public final class BodySchema {
             .with("Service", strict("Verb Node").with("Service", SERVICE))
             .with("Check", strict("Verb").with("Check", CHECK));
 
+    /// `/v1/acl`, where Consul ignores unknown fields.
+    public static final BodySchema ACL = lenient();
+
     /// `/v1/session/create`, where Consul ignores unknown fields.
     public static final BodySchema SESSION = lenient().with("ServiceChecks", lenient());
 

@@ -41,7 +41,6 @@ class IgnoredOptionsTest {
         501 | restart            | PUT agent/reload
         501 | each request       | PUT agent/token/default {'Token':'a'}
         501 | distances          | PUT coordinate/update {'Node':'a'}
-        415 | /metrics           | GET agent/metrics?format=prometheus
         400 | peer               | GET health/service/web?peer=east
         400 | sameness-group     | GET health/service/web?sameness-group=all
         400 | wan                | GET agent/members?wan=1
@@ -91,9 +90,8 @@ class IgnoredOptionsTest {
     void headersCountAsTheirParametersDo() throws Exception {
         assertThat(send("PUT kv/a 1", "X-Consul-Namespace", "team").statusCode())
                 .isEqualTo(400);
-        assertThat(send("GET agent/metrics", "Accept", "application/openmetrics-text;version=1.0.0")
-                        .statusCode())
-                .isEqualTo(415);
+        assertThat(served("GET agent/metrics", "Accept", "application/openmetrics-text;version=1.0.0"))
+                .contains("consul_state_nodes{datacenter=\"dc1\"} ");
         served("PUT agent/service/register {'Name':'text'}");
         assertThat(served("GET agent/health/service/name/text", "Accept", "text/plain"))
                 .isEqualTo("passing");

@@ -1,8 +1,10 @@
 package io.althing.protocol.dns.answer;
 
+import io.althing.platform.TargetNetworks;
 import io.althing.protocol.dns.answer.DnsAnswer.Entry;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -71,6 +73,13 @@ public final class DnsResponder {
         return respond(bytes, DnsResponder::truncated);
     }
 
+    /// Returns what resolves the names that this one does not serve.
+    ///
+    /// @param clients the networks that may ask for such names, besides this machine
+    public Recursors recursors(List<InetSocketAddress> servers, TargetNetworks clients) {
+        return new Recursors(servers, clients, name -> answers.zone(name) != null);
+    }
+
     /// Returns null for a host name, without looking it up.
     public static @Nullable InetAddress address(String host) {
         return ZoneRecords.literal(host);
@@ -123,7 +132,7 @@ public final class DnsResponder {
         return header.toWire();
     }
 
-    private static Message begin(Message query, int rcode) {
+    static Message begin(Message query, int rcode) {
         var response = new Message(query.getHeader().getID());
         response.getHeader().setFlag(Flags.QR);
         if (query.getHeader().getFlag(Flags.RD)) {
@@ -143,7 +152,7 @@ public final class DnsResponder {
         return response.toWire();
     }
 
-    private static int udpBytesMax(@Nullable OPTRecord options) {
+    static int udpBytesMax(@Nullable OPTRecord options) {
         return options == null
                 ? PLAIN_UDP_BYTES_MAX
                 : Math.clamp(options.getPayloadSize(), PLAIN_UDP_BYTES_MAX, UDP_BYTES_MAX);

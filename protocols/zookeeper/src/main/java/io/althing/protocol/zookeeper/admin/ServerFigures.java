@@ -1,14 +1,18 @@
 package io.althing.protocol.zookeeper.admin;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.feature.zookeeper.state.ZooKeeperSession;
 import io.althing.node.Member;
+import io.althing.node.metrics.Histogram;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
 import io.althing.raft.RaftRole;
 import java.lang.management.ManagementFactory;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Figures of this member under the names that ZooKeeper gives them and that dashboards use.
 final class ServerFigures {
@@ -17,6 +21,9 @@ final class ServerFigures {
 
     /// ZooKeeper's text, which scripts look for.
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
+
+    private static final Map<String, Double> QUANTILES =
+            new TreeMap<>(Map.of("min", 0.0, "p50", 0.5, "p95", 0.95, "p99", 0.99, "p999", 0.999, "max", 1.0));
 
     private ServerFigures() {}
 
@@ -83,10 +90,64 @@ final class ServerFigures {
                     member.members().stream().filter(each -> !each.isLearner()).count());
         }
         if (mode.equals("leader")) {
+            figures.put("followers", environment.followers().alive());
             figures.put("learners", environment.followers().alive());
             figures.put("synced_followers", environment.followers().caughtUpVoters());
             figures.put("synced_observers", environment.followers().caughtUpLearners());
         }
+        addWork(environment, figures);
         return figures;
+    }
+
+    private static void addWork(ConnectionEnvironment environment, Map<String, Object> figures) {
+        Member member = environment.member();
+        var metrics = member.metrics();
+        figures.put(
+                "approximate_data_size",
+                member.store().keys(ZooKeeperModule.NUMBER).liveBytes());
+        figures.put(
+                "pending_syncs",
+                environment.connections().states().stream()
+                        .filter(ConnectionState::isSyncing)
+                        .count());
+        if (member.members().size() > 1) {
+            String state = member.isLearner() ? "observing" : "following";
+            figures.put(
+                    "peer_state",
+                    member.status().leaderId() == 0
+                            ? "leaderelection"
+                            : (member.status().role() == RaftRole.LEADER ? "leading" : state) + " - broadcast");
+        }
+        environment.traffic().put(figures);
+        figures.put("commit_count", metrics.apply.values().count());
+        figures.put("looking_count", metrics.elections.leaderless.values().count());
+        figures.put(
+                "snap_count",
+                metrics.snapshotTransfers.sent().values().stream()
+                        .mapToLong(each -> each.completed.sum())
+                        .sum());
+        Histogram.Values syncs = metrics.journalSync.values();
+        // ZooKeeper's threshold is a second.
+        figures.put(
+                "fsync_threshold_exceed_count",
+                syncs.count() - syncs.cumulative()[-Arrays.binarySearch(syncs.bounds(), 1.0) - 1]);
+        addSummary("fsynctime", metrics.journalSync, figures);
+        addSummary("readlatency", environment.traffic().readLatency, figures);
+        addSummary("updatelatency", environment.traffic().updateLatency, figures);
+        addSummary("election_time", metrics.elections.leaderless, figures);
+        addSummary("quorum_ack_latency", metrics.writeLatencyMetrics.committed, figures);
+        addSummary("local_write_committed_time_ms", metrics.writeLatencyMetrics.applied, figures);
+        addSummary("write_final_proc_time_ms", metrics.apply, figures);
+    }
+
+    /// In milliseconds. All but the count, the sum and the average are estimated from buckets.
+    private static void addSummary(String name, Histogram histogram, Map<String, Object> figures) {
+        Histogram.Values values = histogram.values();
+        figures.put("avg_" + name, values.count() == 0 ? 0.0 : Math.round(values.sum() * 1e6 / values.count()) / 1e3);
+        figures.put("cnt_" + name, values.count());
+        figures.put("sum_" + name, Math.round(values.sum() * 1e3));
+        // NaN is rounded to 0.
+        QUANTILES.forEach(
+                (prefix, quantile) -> figures.put(prefix + "_" + name, Math.round(values.quantile(quantile) * 1e3)));
     }
 }

@@ -27,7 +27,8 @@ public record ConnectionEnvironment(
         ReadOnlyMode readOnlyMode,
         FollowerCounts followers,
         WrongDigests wrongDigests,
-        RequestCounts counts)
+        RequestCounts counts,
+        TrafficCounts traffic)
         implements AutoCloseable {
     public static ConnectionEnvironment start(
             ProtocolContext context, ConnectionOptions options, OperatorCommands commands) {
@@ -50,7 +51,8 @@ public record ConnectionEnvironment(
                 new ReadOnlyMode(member),
                 new FollowerCounts(member),
                 new WrongDigests(),
-                new RequestCounts());
+                new RequestCounts(),
+                new TrafficCounts());
     }
 
     /// Adds the handler of a new connection, on its event loop.

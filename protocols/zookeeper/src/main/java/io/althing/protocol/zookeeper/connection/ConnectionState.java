@@ -7,6 +7,7 @@ import java.util.Set;
 /// @param address of the client, with its port
 /// @param queued requests without a response
 /// @param isReading false while so many requests wait that the member reads no further ones
+/// @param isSyncing whether a request waits for the leader's commit index
 /// @param watchedPaths not a copy: for immediate use
 public record ConnectionState(
         String address,
@@ -15,5 +16,6 @@ public record ConnectionState(
         long establishedMillis,
         int queued,
         boolean isReading,
+        boolean isSyncing,
         RequestCounts counts,
         Set<String> watchedPaths) {}

@@ -63,6 +63,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     private boolean isProcessing;
     private boolean isConnected;
     private boolean isClosed;
+    private boolean isSyncing;
 
     /// Everything that was committed before this moment is applied here.
     private long currentAsOfNanos = System.nanoTime();
@@ -86,6 +87,8 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     private void closeWithoutSession() {
         if (session.id() == 0) {
+            environment.traffic().count(TrafficCounts.Event.SESSIONLESS_CONNECTIONS_EXPIRED, isOpen() ? 1 : 0);
+            isClosed = true;
             abort();
         }
     }
@@ -95,8 +98,10 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         session.heard();
         environment.counts().received();
         counts.received();
+        environment.traffic().received(message instanceof ByteBuf frame ? frame.readableBytes() : 0);
         if (message instanceof ByteBuf frame && !isConnected) {
             isConnected = true;
+            environment.traffic().count(TrafficCounts.Event.CONNECTION_REQUEST_COUNT, 1);
             session.connect(frame);
         } else if (message instanceof ByteBuf frame) {
             requests.add(Request.read(frame));
@@ -160,6 +165,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
             return;
         }
         isBusy = true;
+        writes.commands().forEach(environment.traffic()::proposed);
         this.<List<CommandResult>>submit(reply -> environment.member().write(writes.commands(), reply), results -> {
             environment.tree().latest();
             writes.respond(results, responder);
@@ -171,6 +177,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         @Override
         public void respond(Request request, long zxid, Response response) {
             SessionConnection.this.respond(request, zxid, response);
+            environment.traffic().updateLatency.observe(System.nanoTime() - request.arrivedNanos());
         }
 
         @Override
@@ -220,6 +227,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     private void answer(Request request) {
         Response response = reads.answer(request, session.attachment().session());
         respond(request, 0, response);
+        environment.traffic().readLatency.observe(System.nanoTime() - request.arrivedNanos());
         if (response.error() == ZooKeeperError.UNIMPLEMENTED.code()) {
             // As ZooKeeper does.
             close();
@@ -228,8 +236,10 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     private void awaitCurrentState(Request request) {
         isBusy = true;
+        isSyncing = true;
         long now = System.nanoTime();
         this.<StoreView>submit(environment.member()::awaitLinearizable, _ -> {
+            isSyncing = false;
             currentAsOfNanos = now;
             environment.tree().latest();
             answer(request);
@@ -242,6 +252,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         if (response.error() == ErrorCode.OK) {
             ready();
         } else {
+            environment.traffic().count(TrafficCounts.Event.AUTH_FAILED_COUNT, 1);
             close();
         }
     }
@@ -268,6 +279,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 establishedMillis,
                 requests.size() + (isBusy ? 1 : 0),
                 channel.config().isAutoRead(),
+                isSyncing,
                 counts,
                 watches.set().paths());
     }
@@ -294,6 +306,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     private void closeUnserved() {
         if (!isClosed) {
             environment.counts().unavailable();
+            environment.traffic().count(TrafficCounts.Event.CONNECTION_DROP_COUNT, 1);
         }
         close();
     }
@@ -332,6 +345,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         }
         environment.counts().sent();
         counts.sent();
+        environment.traffic().sent(frame.length);
         channel.writeAndFlush(Unpooled.wrappedBuffer(frame), channel.voidPromise());
     }
 
@@ -347,6 +361,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     /// Closes the connection of a client that does not read.
     void abort() {
+        environment.traffic().count(TrafficCounts.Event.CONNECTION_DROP_COUNT, isOpen() ? 1 : 0);
         isClosed = true;
         channel.close();
     }

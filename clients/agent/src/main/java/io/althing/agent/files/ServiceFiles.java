@@ -1,0 +1,149 @@
+package io.althing.agent.files;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.althing.format.hcl.legacy.LegacyHcl;
+import io.althing.format.hcl.legacy.LegacyHcl.Item;
+import io.althing.format.hcl.legacy.LegacyHcl.Member;
+import io.althing.format.hcl.legacy.LegacyHcl.Members;
+import io.althing.format.hcl.legacy.LegacyHcl.Scalar;
+import io.althing.format.hcl.legacy.LegacyHcl.Sequence;
+import io.althing.protocol.consul.http.ApiException;
+import io.althing.protocol.consul.http.JsonFields;
+import io.althing.protocol.consul.json.BodySchema;
+import io.althing.protocol.consul.json.CheckJson;
+import io.althing.store.data.Limit;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// What the files `*.hcl` and `*.json` of a directory define.
+///
+/// @param definitions by [Definition#key], services before checks
+/// @param ignored the other settings, each with its file
+public record ServiceFiles(Map<String, Definition> definitions, List<String> ignored) {
+    @Limit(of = "file in the configuration directory of an agent", unit = Limit.Unit.BYTES)
+    private static final int FILE_BYTES_MAX = 1 << 20;
+
+    /// A service or a check.
+    ///
+    /// @param kind `service` or `check`, as in the paths of the API
+    /// @param body of its registration
+    /// @param token empty for that of the agent
+    public record Definition(String kind, String id, String body, String token, String file) {
+        public String key() {
+            return kind + "/" + id;
+        }
+
+        @Override
+        public String toString() {
+            return kind + " " + id + " in " + file;
+        }
+    }
+
+    /// @throws IOException with the file and the line, if a file cannot be read or is not valid
+    public static ServiceFiles read(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            throw new IOException("--config-dir " + directory + " is no directory");
+        }
+        List<Definition> all = new ArrayList<>();
+        List<String> ignored = new ArrayList<>();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file :
+                    files.filter(ServiceFiles::isConfiguration).sorted().toList()) {
+                read(file, all, ignored);
+            }
+        }
+        // A check can belong to a service of a later file.
+        all.sort(Comparator.comparing(Definition::kind).reversed());
+        Map<String, Definition> definitions = new LinkedHashMap<>();
+        for (Definition each : all) {
+            Definition other = definitions.put(each.key(), each);
+            if (other != null) {
+                throw new IOException(each + " has the same ID as in " + other.file() + ": give one another id");
+            }
+        }
+        return new ServiceFiles(definitions, ignored);
+    }
+
+    private static boolean isConfiguration(Path file) {
+        return Files.isRegularFile(file) && file.toString().matches(".*\\.(hcl|json)");
+    }
+
+    private static void read(Path file, List<Definition> definitions, List<String> ignored) throws IOException {
+        if (Files.size(file) > FILE_BYTES_MAX) {
+            throw new IOException(file + " has more than 1 MiB: split it");
+        }
+        try {
+            for (Member member : LegacyHcl.parse(Files.readString(file)).members()) {
+                if (!member.name().matches("(service|check)s?")) {
+                    ignored.add(member.name() + " in " + file);
+                    continue;
+                }
+                for (JsonElement each : elements(member.item())) {
+                    definitions.add(definition(member.name().replaceFirst("s$", ""), each, file));
+                }
+            }
+        } catch (IllegalArgumentException | ApiException | CharacterCodingException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static Definition definition(String kind, JsonElement json, Path file) {
+        JsonFields fields =
+                (kind.equals("service") ? BodySchema.AGENT_SERVICE : BodySchema.AGENT_CHECK).read(json, kind);
+        String id = kind.equals("check")
+                ? CheckJson.id(fields, fields.text("Name"))
+                : fields.text(fields.text("ID").isEmpty() ? "Name" : "ID");
+        if (id.isEmpty()) {
+            throw new IllegalArgumentException("a " + kind + " has no name");
+        }
+        json.getAsJsonObject().keySet().removeIf(name -> name.equalsIgnoreCase("token"));
+        return new Definition(kind, id, json.toString(), fields.text("Token"), file.toString());
+    }
+
+    private static JsonArray elements(Item item) {
+        var list = new JsonArray();
+        (item instanceof Sequence(var items) ? items : List.of(item)).forEach(each -> list.add(json(each)));
+        return list;
+    }
+
+    private static JsonElement json(Item item) {
+        return switch (item) {
+            case Scalar(Boolean flag) -> new JsonPrimitive(flag);
+            case Scalar(Number number) -> new JsonPrimitive(number);
+            case Scalar(var text) -> new JsonPrimitive(text.toString());
+            case Sequence _ -> elements(item);
+            case Members(var members) -> object(members);
+        };
+    }
+
+    /// Blocks of checks are a list. Other blocks of one name are merged.
+    private static JsonObject object(List<Member> members) {
+        var object = new JsonObject();
+        var checks = new JsonArray();
+        for (Member member : members) {
+            JsonElement value = json(member.item());
+            if (member.name().matches("(?i)checks?") && !value.isJsonPrimitive()) {
+                checks.addAll(elements(member.item()));
+            } else if (object.get(member.name()) instanceof JsonObject earlier && value instanceof JsonObject more) {
+                more.asMap().forEach(earlier::add);
+            } else {
+                object.add(member.name(), value);
+            }
+        }
+        if (!checks.isEmpty()) {
+            object.add("checks", checks);
+        }
+        return object;
+    }
+}

@@ -1,0 +1,207 @@
+package io.althing.cli.migrate.consul;
+
+import static io.althing.cli.migrate.consul.ConsulData.text;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import io.althing.cli.command.Arguments;
+import io.althing.cli.migrate.Inventory;
+import io.althing.cli.migrate.MigrateCommand;
+import io.althing.cli.migrate.TargetPort;
+import io.althing.cli.migrate.consul.ConsulParts.Entries;
+import io.althing.cli.migrate.consul.ConsulParts.Queries;
+import io.althing.cli.migrate.consul.ConsulParts.Registrations;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.Althing;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// `migrate from consul`.
+public final class ConsulMigration extends MigrateCommand {
+    private final TargetPort targetPort = new TargetPort(commonOptions, "consul", "http", 8500);
+    private boolean isWithoutAcls;
+    private @Nullable HttpClient client;
+
+    public ConsulMigration(Terminal terminal) {
+        super(
+                terminal,
+                "consul",
+                "URL",
+                "a file of `consul snapshot save` or `consul kv export`",
+                "Copy the keys, prepared queries, external services, ACL policies, roles and tokens of Consul. Its"
+                        + " management token is read from $ALTHING_FROM_PASSWORD.");
+    }
+
+    @Override
+    public void declare(Arguments arguments) {
+        super.declare(arguments);
+        targetPort.declare(arguments);
+        arguments.flag("--without-acls", "leave policies, roles and tokens out", value -> isWithoutAcls = value);
+    }
+
+    private ConsulHttp connect(URI address, String token) throws IOException {
+        if (client == null) {
+            client = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .sslContext(targetPort.tls())
+                    .build();
+        }
+        var http = new ConsulHttp(client, address, token, commonOptions.timeout());
+        http.requireAccess();
+        return http;
+    }
+
+    @Override
+    protected void close() {
+        if (client != null) {
+            client.shutdownNow();
+        }
+    }
+
+    @Override
+    protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
+        add(ConsulFiles.read(file, inventory), inventory);
+    }
+
+    @Override
+    protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
+        URI uri = targetPort.parse(address);
+        if (uri.equals(targetPort.uri())) {
+            throw new IOException("the source and the cluster are both at " + uri + ": give --to");
+        }
+        var data = new ConsulData();
+        try {
+            ConsulHttp source = connect(uri, sourcePassword());
+            if (source.hasAcls()) {
+                readAcls(source, data, inventory);
+            }
+            data.keys().addAll(source.list("kv/?recurse&consistent"));
+            data.queries().addAll(source.list("query"));
+            source.list("session/list").forEach(session -> omitSession(session, inventory));
+            for (JsonObject node : source.list("catalog/nodes")) {
+                data.registrations().addAll(source.registrationsOf(text(node, "Node")));
+            }
+        } catch (JsonParseException | IllegalStateException e) {
+            throw new IOException(uri + " does not respond as Consul does: check --from", e);
+        }
+        add(data, inventory);
+    }
+
+    /// Also with `--without-acls` this fails for a weak token, from which Consul would hide keys.
+    private static void readAcls(ConsulHttp source, ConsulData data, Inventory inventory) throws IOException {
+        for (JsonObject policy : source.list("acl/policies")) {
+            source.get("acl/policy/" + text(policy, "ID"))
+                    .ifPresent(whole -> data.policies().add(whole.getAsJsonObject()));
+        }
+        data.roles().addAll(source.list("acl/roles"));
+        for (JsonObject token : source.list("acl/tokens")) {
+            source.get("acl/token/" + text(token, "AccessorID"))
+                    .ifPresent(whole -> data.tokens().add(whole.getAsJsonObject()));
+        }
+        if (data.tokens().stream().anyMatch(token -> text(token, "SecretID").equals("<hidden>"))) {
+            throw new IOException(
+                    "Consul hides secrets from this token: give a management token in $ALTHING_FROM_PASSWORD");
+        }
+        source.list("acl/auth-methods").forEach(method -> omitAuthMethod(method, inventory));
+    }
+
+    static void omitSession(JsonObject session, Inventory inventory) {
+        inventory.omit(
+                "sessions and their locks",
+                text(session, "Name") + " on " + text(session, "Node"),
+                "clients acquire them again");
+    }
+
+    static void omitAuthMethod(JsonObject method, Inventory inventory) {
+        inventory.omit("auth methods and binding rules", text(method, "Name"), "give their clients tokens");
+    }
+
+    private void add(ConsulData data, Inventory inventory) throws IOException {
+        ConsulHttp target = connect(
+                targetPort.uri(),
+                commonOptions.user().isEmpty() ? "" : commonOptions.userName() + ":" + commonOptions.password());
+        if (!data.tokens().isEmpty() && isWithoutAcls) {
+            inventory.omit("policies, roles and tokens", "--without-acls leaves them out");
+        } else if (!data.tokens().isEmpty()) {
+            if (!target.hasAcls()) {
+                throw new IOException("Consul has ACL tokens, and the cluster's authentication is off: run `ctl auth"
+                        + " enable` and give --user root, or give --without-acls");
+            }
+            AclPart.of(data, target, inventory).forEach(inventory::add);
+            inventory.omit(
+                    "default_policy = allow and the default tokens of agents",
+                    "what no rule allows is denied: give the anonymous token a policy");
+        }
+        List<JsonObject> keys = new ArrayList<>();
+        for (JsonObject key : data.keys()) {
+            if (text(key, "Key").startsWith("/")) {
+                inventory.omit("keys that begin with a slash", text(key, "Key"), "rename them first");
+            } else {
+                keys.add(Entries.essence(key));
+            }
+        }
+        inventory.add(new Entries(keys, target));
+        inventory.add(new Queries(queries(data, inventory), target));
+        inventory.add(new Registrations(external(data, inventory), target));
+        inventory.omit(
+                "indexes of keys and IDs of prepared queries", "clients must read again, and call queries by name");
+        inventory.omit("intentions, configuration entries and certificates", "there is no service mesh");
+    }
+
+    private static List<JsonObject> queries(ConsulData data, Inventory inventory) {
+        List<JsonObject> moved = new ArrayList<>();
+        for (JsonObject query : data.queries()) {
+            if (!Queries.isNamed(query) || !text(query, "Session").isEmpty()) {
+                inventory.omit(
+                        "queries with a session or without a name", text(query, "ID"), "clients create them again");
+                continue;
+            }
+            if (!text(query, "Token").isEmpty()) {
+                inventory.omit(
+                        "tokens in prepared queries", text(query, "Name"), "a query has the permissions of its caller");
+            }
+            moved.add(Queries.essence(query));
+        }
+        return moved;
+    }
+
+    /// What agents have registered would stay here without the agent that checks and removes it.
+    private static List<JsonObject> external(ConsulData data, Inventory inventory) {
+        Set<String> ofAgents = data.registrations().stream()
+                .filter(each -> each.get("Check") instanceof JsonObject check
+                        && text(check, "CheckID").equals("serfHealth"))
+                .map(each -> text(each, "Node"))
+                .collect(Collectors.toSet());
+        List<JsonObject> moved = new ArrayList<>();
+        for (JsonObject each : data.registrations()) {
+            String node = text(each, "Node");
+            JsonObject service = each.get("Service") instanceof JsonObject given ? given : new JsonObject();
+            if (!ofAgents.contains(node)
+                    && text(each, "PeerName").isEmpty()
+                    && text(service, "Kind").isEmpty()) {
+                moved.add(Registrations.essence(each));
+                if (each.get("Check") instanceof JsonObject check
+                        && check.get("Definition") instanceof JsonObject definition
+                        && !ConsulData.pick(definition, "HTTP", "TCP").isEmpty()) {
+                    inventory.omit(
+                            "definitions of external checks",
+                            text(check, "CheckID"),
+                            "they keep their last status until you register them again");
+                }
+            } else if (!service.isEmpty() && !text(service, "Service").equals("consul")) {
+                inventory.omit(
+                        "services of agents and of the mesh",
+                        text(service, "ID") + " on " + node,
+                        "applications register again, and `althing agent --config-dir` reads the agents' files");
+            }
+        }
+        return moved;
+    }
+}

@@ -1,0 +1,106 @@
+package io.althing.cli.migrate.consul;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.math.BigInteger;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+
+/// Reads the values in the state of a snapshot as JSON.
+final class MessagePack {
+    private static final int DEPTH_MAX = 64;
+
+    /// Go counts the seconds of a time from the year 1.
+    private static final long SECONDS_BEFORE_1970 = 62_135_596_800L;
+
+    private final ByteBuffer in;
+
+    /// Damaged input fails with a [java.nio.BufferUnderflowException] or an [IllegalArgumentException].
+    MessagePack(ByteBuffer in) {
+        this.in = in;
+    }
+
+    JsonElement next() {
+        return value("", 0);
+    }
+
+    /// @param field Consul writes bytes, times and texts alike, so only the name of the field tells them apart
+    private JsonElement value(String field, int depth) {
+        int first = Byte.toUnsignedInt(in.get());
+        if (depth > DEPTH_MAX) {
+            throw new IllegalArgumentException("values are nested too deep");
+        } else if (first < 0x80 || first >= 0xE0) {
+            return new JsonPrimitive((byte) first);
+        } else if (first < 0x90) {
+            return map(first & 0xF, depth);
+        } else if (first < 0xA0) {
+            return list(first & 0xF, depth);
+        } else if (first < 0xC0) {
+            return string(field, first & 0x1F);
+        }
+        return switch (first) {
+            case 0xC0 -> JsonNull.INSTANCE;
+            case 0xC2, 0xC3 -> new JsonPrimitive(first == 0xC3);
+            case 0xC4, 0xC5, 0xC6 -> string(field, unsigned(1 << (first - 0xC4)));
+            case 0xCA -> new JsonPrimitive(in.getFloat());
+            case 0xCB -> new JsonPrimitive(in.getDouble());
+            case 0xCC, 0xCD, 0xCE, 0xCF -> new JsonPrimitive(new BigInteger(1, bytes(1 << (first - 0xCC))));
+            case 0xD0, 0xD1, 0xD2, 0xD3 -> new JsonPrimitive(new BigInteger(bytes(1 << (first - 0xD0))));
+            case 0xD9, 0xDA, 0xDB -> string(field, unsigned(1 << (first - 0xD9)));
+            case 0xDC, 0xDD -> list(unsigned(2 << (first - 0xDC)), depth);
+            case 0xDE, 0xDF -> map(unsigned(2 << (first - 0xDE)), depth);
+            default -> throw new IllegalArgumentException("a value has the unknown type " + first);
+        };
+    }
+
+    private long unsigned(int count) {
+        return new BigInteger(1, bytes(count)).longValue();
+    }
+
+    private byte[] bytes(long count) {
+        if (count > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bytes = new byte[(int) count];
+        in.get(bytes);
+        return bytes;
+    }
+
+    private JsonElement string(String field, long length) {
+        byte[] bytes = bytes(length);
+        return new JsonPrimitive(
+                switch (field) {
+                    case "Value" -> Base64.getEncoder().encodeToString(bytes);
+                    case "ExpirationTime" -> {
+                        // A version comes first.
+                        ByteBuffer time = ByteBuffer.wrap(bytes).position(1);
+                        yield Instant.ofEpochSecond(time.getLong() - SECONDS_BEFORE_1970, time.getInt())
+                                .toString();
+                    }
+                    default -> new String(bytes, StandardCharsets.UTF_8);
+                });
+    }
+
+    private JsonArray list(long size, int depth) {
+        var list = new JsonArray();
+        for (long i = 0; i < size; i++) {
+            list.add(value("", depth + 1));
+        }
+        return list;
+    }
+
+    private JsonObject map(long size, int depth) {
+        var map = new JsonObject();
+        for (long i = 0; i < size; i++) {
+            String name = value("", depth + 1).getAsString();
+            map.add(name, value(depth == 0 ? name : "", depth + 1));
+        }
+        return map;
+    }
+}

@@ -1,0 +1,43 @@
+package io.althing.feature.consul.state.acl;
+
+import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+
+/// What a token or a role is linked to. As in Consul, a link to something that was deleted stays and
+/// has no effect.
+///
+/// @param roles none for a role
+public record AclLinks(List<UUID> policies, List<UUID> roles, List<AclIdentity> identities) implements Validated {
+    public static final AclLinks NONE = new AclLinks(List.of(), List.of(), List.of());
+
+    @Limit(of = "policies, roles and identities of an ACL token or role")
+    private static final int LINKS_MAX = 256;
+
+    private static final int NAME_BYTES = 16;
+
+    @Override
+    public void validate() {
+        if (policies.size() + roles.size() + identities.size() > LINKS_MAX) {
+            throw new IllegalArgumentException("at most " + LINKS_MAX + " policies, roles and identities are allowed");
+        }
+    }
+
+    /// Returns the name of the cluster's role for these links. A rule of one policy can deny what another
+    /// allows, so a role for each policy would not do. Tokens with the same links share one.
+    String roleName() {
+        var text = new StringBuilder();
+        policies.stream().sorted().forEach(id -> text.append('p').append(id));
+        roles.stream().sorted().forEach(id -> text.append('r').append(id));
+        identities.stream()
+                .filter(AclIdentity::isInForce)
+                .forEach(each -> text.append(each.isNode() ? 'n' : 's')
+                        .append(each.name().length())
+                        .append(':')
+                        .append(each.name()));
+        return "consul-rules@"
+                + HexFormat.of().formatHex(AclToken.hash(text.toString()).array(), 0, NAME_BYTES);
+    }
+}

@@ -1,0 +1,6 @@
+package io.althing.feature.consul.state.acl;
+
+import java.util.UUID;
+
+/// A named set of policies and identities.
+public record AclRole(UUID id, String name, String description, AclLinks links) {}

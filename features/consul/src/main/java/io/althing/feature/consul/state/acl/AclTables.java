@@ -1,0 +1,60 @@
+package io.althing.feature.consul.state.acl;
+
+import static io.althing.store.cluster.FeatureLevel.STACKS_AND_TASKS;
+
+import io.althing.platform.state.Empty;
+import io.althing.platform.state.Table;
+import io.althing.store.data.Bytes;
+import io.althing.store.module.AsciiCase;
+import java.util.List;
+import java.util.UUID;
+
+/// The tables of policies, roles and tokens.
+public final class AclTables {
+    record Named(String lowerCase, UUID id) {}
+
+    /// Has all that a request needs in its key, which is in memory.
+    record Secret(Bytes hash, UUID accessor, long expiresMillis) {}
+
+    record Holder(String role, UUID accessor) {}
+
+    enum Mark {
+        /// Written with each change, for blocking queries.
+        CHANGED,
+        BOOTSTRAPPED
+    }
+
+    static final Table<Named, Empty> POLICY_NAMES =
+            Table.ofKeys(9, "acl_policy_names", Named.class).since(STACKS_AND_TASKS);
+    static final Table<UUID, AclPolicy> POLICIES = Table.of(10, "acl_policies", UUID.class, AclPolicy.class)
+            .since(STACKS_AND_TASKS)
+            .indexedBy(POLICY_NAMES, (id, policy) -> List.of(new Named(AsciiCase.lower(policy.name()), id)));
+
+    static final Table<Named, Empty> ROLE_NAMES =
+            Table.ofKeys(11, "acl_role_names", Named.class).since(STACKS_AND_TASKS);
+    static final Table<UUID, AclRole> ROLES = Table.of(12, "acl_roles", UUID.class, AclRole.class)
+            .since(STACKS_AND_TASKS)
+            .indexedBy(ROLE_NAMES, (id, role) -> List.of(new Named(AsciiCase.lower(role.name()), id)));
+
+    static final Table<Secret, Empty> SECRETS =
+            Table.ofKeys(13, "acl_secrets", Secret.class).since(STACKS_AND_TASKS);
+    static final Table<Holder, Empty> HOLDERS =
+            Table.ofKeys(14, "acl_holders", Holder.class).since(STACKS_AND_TASKS);
+
+    /// A token that expires is attached to a lease.
+    static final Table<UUID, AclToken> TOKENS = Table.of(15, "acl_tokens", UUID.class, AclToken.class)
+            .since(STACKS_AND_TASKS)
+            .indexedBy(SECRETS, (id, token) -> List.of(new Secret(token.secretHash(), id, token.expiresMillis())))
+            .indexedBy(HOLDERS, (id, token) -> List.of(new Holder(token.links().roleName(), id)));
+
+    /// The links that tokens have, by the name of the cluster's role for them.
+    static final Table<String, AclLinks> GRANTS =
+            Table.of(16, "acl_grants", String.class, AclLinks.class).since(STACKS_AND_TASKS);
+
+    static final Table<Mark, Empty> MARKS =
+            Table.ofKeys(17, "acl_marks", Mark.class).since(STACKS_AND_TASKS);
+
+    public static final List<Table<?, ?>> ALL = List.of(POLICIES, ROLES, TOKENS, GRANTS, MARKS);
+
+    private AclTables() {}
+}

@@ -1,0 +1,5 @@
+/// HCL 1, in which Consul's policies and configuration files are written.
+@NullMarked
+package io.althing.format.hcl.legacy;
+
+import org.jspecify.annotations.NullMarked;

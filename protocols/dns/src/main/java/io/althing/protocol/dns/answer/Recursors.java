@@ -1,0 +1,178 @@
+package io.althing.protocol.dns.answer;
+
+import io.althing.platform.TargetNetworks;
+import io.althing.store.data.Limit;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.xbill.DNS.CNAMERecord;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Flags;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
+
+/// Passes queries for names outside of the served domains on to other resolvers. Only this machine and
+/// the networks that the operator names may ask: an open resolver is used to flood others. Any thread.
+public final class Recursors {
+    public static final Recursors NONE = new Recursors(List.of(), TargetNetworks.NONE, _ -> true);
+
+    @Limit(of = "queries that wait for a recursor", beyond = "SERVFAIL")
+    private static final int WAITING_MAX = 256;
+
+    private static final int TIMEOUT_MILLIS = 2_000;
+    private static final int PORT = 53;
+    private static final int MESSAGE_BYTES_MAX = 65_535;
+
+    private final List<InetSocketAddress> servers;
+    private final TargetNetworks clients;
+    private final Predicate<Name> isServed;
+    private final Semaphore waiting = new Semaphore(WAITING_MAX);
+
+    Recursors(List<InetSocketAddress> servers, TargetNetworks clients, Predicate<Name> isServed) {
+        this.servers = servers;
+        this.clients = clients;
+        this.isServed = isServed;
+    }
+
+    /// @param value such as `10.0.0.2,10.0.0.3:5353,[fd00::2]:53`; empty for none
+    /// @throws IllegalArgumentException if it is not valid; the message continues a sentence that
+    ///     begins with the name of the setting
+    public static List<InetSocketAddress> parse(String value) {
+        List<InetSocketAddress> servers = new ArrayList<>();
+        for (String text : value.isEmpty() ? new String[0] : value.split(",", -1)) {
+            try {
+                boolean hasPort = text.matches("(\\[.*]|[^:]*):\\d+");
+                int end = hasPort ? text.lastIndexOf(':') : text.length();
+                servers.add(new InetSocketAddress(
+                        InetAddress.ofLiteral(text.substring(0, end)),
+                        hasPort ? Integer.parseInt(text.substring(end + 1)) : PORT));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "has \"" + text + "\" where an address such as 10.0.0.2 or 10.0.0.2:53 is expected", e);
+            }
+        }
+        return servers;
+    }
+
+    /// Returns what completes a response with the help of a recursor, and may block for some seconds;
+    /// null if the response is complete, or the client may not use recursors.
+    ///
+    /// @param own what the [DnsResponder] has responded
+    public @Nullable Supplier<byte[]> completion(byte[] query, byte[] own, InetAddress client, boolean isUdp) {
+        if (servers.isEmpty() || !client.isLoopbackAddress() && !clients.contains(client)) {
+            return null;
+        }
+        Message asked;
+        Message response;
+        try {
+            asked = new Message(query);
+            response = new Message(own);
+        } catch (IOException | RuntimeException _) {
+            return null;
+        }
+        Record question = response.getQuestion();
+        if (question == null
+                || question.getDClass() != DClass.IN
+                || !asked.getHeader().getFlag(Flags.RD)) {
+            return null;
+        }
+        int type = question.getType();
+        int bytesMax = isUdp ? DnsResponder.udpBytesMax(asked.getOPT()) : MESSAGE_BYTES_MAX;
+        if (!isServed.test(question.getName())) {
+            boolean isUnknown = response.getRcode() == Rcode.REFUSED || response.getRcode() == Rcode.NXDOMAIN;
+            return isUnknown && type != Type.AXFR && type != Type.IXFR ? () -> forward(asked, isUdp, bytesMax) : null;
+        }
+        // The resolvers of C libraries do not follow an alias themselves.
+        return (type == Type.A || type == Type.AAAA)
+                        && response.getSection(Section.ANSWER).stream()
+                                        .findFirst()
+                                        .orElse(null)
+                                instanceof CNAMERecord alias
+                        && !isServed.test(alias.getTarget())
+                ? () -> follow(response, alias.getTarget(), bytesMax)
+                : null;
+    }
+
+    private byte[] forward(Message query, boolean isUdp, int bytesMax) {
+        Message response = ask(query.clone(), isUdp).orElseGet(() -> DnsResponder.begin(query, Rcode.SERVFAIL));
+        response.getHeader().setID(query.getHeader().getID());
+        return response.toWire(bytesMax);
+    }
+
+    private byte[] follow(Message response, Name target, int bytesMax) {
+        ask(Message.newQuery(Record.newRecord(target, response.getQuestion().getType(), DClass.IN)), true)
+                .ifPresent(found ->
+                        found.getSection(Section.ANSWER).forEach(each -> response.addRecord(each, Section.ANSWER)));
+        response.getHeader().setFlag(Flags.RA);
+        return response.toWire(bytesMax);
+    }
+
+    /// Asks the recursors in their order, until one has an answer.
+    private Optional<Message> ask(Message query, boolean isUdp) {
+        if (!waiting.tryAcquire()) {
+            return Optional.empty();
+        }
+        try {
+            // With the client's ID, the client could forge the response.
+            query.getHeader().setID(new SecureRandom().nextInt(1 << Short.SIZE));
+            return servers.stream()
+                    .flatMap(server -> exchange(server, query.toWire(), isUdp).stream())
+                    .filter(response ->
+                            response.getHeader().getID() == query.getHeader().getID()
+                                    && query.getQuestion().equals(response.getQuestion())
+                                    && (response.getRcode() == Rcode.NOERROR || response.getRcode() == Rcode.NXDOMAIN))
+                    .findFirst();
+        } finally {
+            waiting.release();
+        }
+    }
+
+    private static Optional<Message> exchange(InetSocketAddress server, byte[] query, boolean isUdp) {
+        try {
+            return Optional.of(new Message(isUdp ? overUdp(server, query) : overTcp(server, query)));
+        } catch (IOException | IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static byte[] overUdp(InetSocketAddress server, byte[] query) throws IOException {
+        try (var socket = new DatagramSocket()) {
+            socket.connect(server);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.send(new DatagramPacket(query, query.length));
+            var response = new DatagramPacket(new byte[MESSAGE_BYTES_MAX], MESSAGE_BYTES_MAX);
+            socket.receive(response);
+            return Arrays.copyOf(response.getData(), response.getLength());
+        }
+    }
+
+    private static byte[] overTcp(InetSocketAddress server, byte[] query) throws IOException {
+        try (var socket = new Socket()) {
+            socket.connect(server, TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            var framed = ByteBuffer.allocate(Short.BYTES + query.length);
+            socket.getOutputStream()
+                    .write(framed.putShort((short) query.length).put(query).array());
+            var in = new DataInputStream(socket.getInputStream());
+            return in.readNBytes(in.readUnsignedShort());
+        }
+    }
+}
