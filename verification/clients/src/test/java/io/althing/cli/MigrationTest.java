@@ -1,0 +1,258 @@
+package io.althing.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.cli.CliRunner.Ran;
+import io.althing.cli.zookeeper.RealZooKeeper;
+import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
+import io.althing.client.admin.Permission;
+import io.althing.client.kv.Keys;
+import io.althing.client.kv.Put;
+import io.althing.client.rpc.Answer;
+import io.althing.testkit.FreePorts;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ForeignServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.StreamEntryID;
+import redis.clients.jedis.params.XReadGroupParams;
+
+/// `ctl migrate from`, with data that etcd, ZooKeeper and Valkey have written.
+class MigrationTest {
+    private static TestCluster cluster;
+
+    @TempDir
+    Path folder;
+
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.start(
+                1, "--protocols=etcd,redis", "--redis-listen-urls=tcp://127.0.0.1:0", "--bcrypt-cost=4");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static Ran run(String command) {
+        String to = command.startsWith("redis") ? " --to 127.0.0.1:" + cluster.protocolPort(0, "redis") : "";
+        return CliRunner.of(cluster)
+                .with("ALTHING_FROM_PASSWORD", "secret")
+                .run(("migrate from " + command + to).split(" "));
+    }
+
+    private static String out(String command) {
+        Ran ran = run(command);
+        assertThat(ran.code()).as(ran.err()).isZero();
+        return ran.out();
+    }
+
+    private static String refusal(String command) {
+        long revision = cluster.member(0).store().revision();
+        Ran ran = run(command);
+        assertThat(ran.code()).as(ran.out()).isOne();
+        assertThat(cluster.member(0).store().revision()).isEqualTo(revision);
+        return ran.err();
+    }
+
+    private void refusesDamaged(String system, Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        Path bad = folder.resolve("bad");
+        Files.write(bad, Arrays.copyOf(bytes, bytes.length - 100));
+        assertThat(refusal(system + " " + bad)).contains("cut off", "nothing was written");
+        bytes[bytes.length / 2] ^= 1;
+        assertThat(refusal(system + " " + Files.write(bad, bytes))).contains("damaged", "nothing was written");
+        assertThat(refusal(system + " " + Files.writeString(bad, "name: something else")))
+                .contains(" no ", "nothing was written");
+    }
+
+    @Test
+    void etcdsKeysAndUsersMoveAndPasswordsStayValid() throws IOException {
+        List<Integer> ports = FreePorts.take(2);
+        String url = "http://127.0.0.1:" + ports.getFirst();
+        Path snapshot = folder.resolve("etcd.db");
+        try (var _ = ForeignServer.start(
+                        folder,
+                        ports.getFirst(),
+                        "etcd",
+                        "--bcrypt-cost=4",
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + url,
+                        "--listen-peer-urls=http://127.0.0.1:" + ports.getLast());
+                Althing etcd = Althing.connect(List.of(url), AlthingOptions.defaults());
+                Althing althing = cluster.connect()) {
+            IntStream.range(0, 200)
+                    .mapToObj(i -> etcd.kv().put("app/" + i, "v" + i))
+                    .toList()
+                    .forEach(Answer::await);
+            etcd.kv().delete("app/7").await();
+            etcd.kv().put("app/8", "newer").await();
+            long lease = etcd.leases().grant(Duration.ofHours(1)).await().id();
+            etcd.kv().put(Put.of("lock", "mine").withLease(lease)).await();
+            for (String name : List.of("root", "ann")) {
+                etcd.access().addRole(name).await();
+                etcd.access().addUser(name, "secret").await();
+                etcd.access().grantRole(name, name).await();
+            }
+            etcd.access()
+                    .grant("ann", new Permission(Permission.Kind.READ, Keys.prefix("app/")))
+                    .await();
+            try (var out = Files.newOutputStream(snapshot);
+                    var saved = etcd.maintenance().snapshot()) {
+                saved.writeTo(out, _ -> {});
+            }
+            etcd.access().enable().await();
+
+            refusesDamaged("etcd", snapshot);
+            String running = "etcd --from " + url + " --from-user root";
+            assertThat(out(running + " --dry-run"))
+                    .contains("would write 203 items", "keys with a lease (1: lock)", "ctl auth enable");
+            assertThat(refusal(running + " --compare")).contains("203 of 203 items differ");
+            assertThat(out("etcd " + snapshot + " --prefix app/1")).contains("wrote 111 items");
+            assertThat(out(running)).contains("wrote 92 items; all 203 items");
+            assertThat(out("etcd " + snapshot)).contains("wrote 0 items; all 203 items");
+
+            althing.kv().put("app/8", "newest").await();
+            assertThat(refusal(running)).contains("other content for keys: app/8", "--replace");
+            assertThat(out(running + " --replace")).contains("wrote 1 items");
+            althing.access().enable().await();
+        }
+        try (Althing ann = cluster.connect(AlthingOptions.defaults().login("ann", "secret"));
+                Althing root = cluster.connect(AlthingOptions.defaults().login("root", "secret"))) {
+            try {
+                assertThat(ann.kv().get("app/8").await().orElseThrow().value().utf8())
+                        .isEqualTo("newer");
+                assertThat(ann.kv().get("app/7").await()).isEmpty();
+            } finally {
+                root.access().disable().await();
+            }
+        }
+    }
+
+    @Test
+    void anExportOfEtcdctlIsCheckedToItsEnd() throws IOException {
+        String export =
+                "{\"header\":{\"revision\":2},\"kvs\":[{\"key\":\"b25l\",\"value\":\"MQ==\"},{\"key\":\"dHdv\"}]}";
+        Path file = folder.resolve("keys.json");
+        assertThat(refusal("etcd " + Files.writeString(file, export.substring(0, 70))))
+                .contains("incomplete");
+        assertThat(out("etcd " + Files.writeString(file, export))).contains("wrote 2 items");
+    }
+
+    @Test
+    void zooKeepersTreeMovesFromItsFilesAndWhileItRuns() throws Exception {
+        try (var zooKeeper = new RealZooKeeper(Files.createDirectory(folder.resolve("server")))) {
+            zooKeeper.fill();
+            Path files = zooKeeper.copyFiles(folder.resolve("copy"));
+            assertThat(refusal("zookeeper " + Files.createDirectory(folder.resolve("empty"))))
+                    .contains("no snapshot", "nothing was written");
+            assertThat(out("zookeeper " + files))
+                    .contains("sessions and ephemeral nodes", "are equal")
+                    .doesNotContain("wrote 0");
+            String running = "zookeeper --from " + zooKeeper.address();
+            assertThat(out(running)).contains("wrote 0 items");
+
+            zooKeeper.client().delete("/app/late", -1);
+            assertThat(refusal(running)).contains("other content for znodes: /app");
+            assertThat(out(running + " --replace")).contains("are equal");
+            assertThat(CliRunner.of(cluster)
+                            .run("zk", "verify", "--from", zooKeeper.address())
+                            .out())
+                    .contains("are equal");
+        }
+    }
+
+    @Test
+    void redisKeysMoveInEveryEncoding() throws IOException {
+        int port = FreePorts.take(1).getFirst();
+        try (var _ = ForeignServer.start(
+                        folder,
+                        port,
+                        "valkey-server",
+                        "--port",
+                        "" + port,
+                        "--bind",
+                        "127.0.0.1",
+                        "--requirepass",
+                        "secret");
+                var source = new Jedis("127.0.0.1", port);
+                var target = new Jedis("127.0.0.1", cluster.protocolPort(0, "redis"))) {
+            source.auth("secret");
+            fill(source);
+            source.save();
+            Path dump = folder.resolve("dump.rdb");
+
+            refusesDamaged("redis", dump);
+            assertThat(out("redis " + dump))
+                    .contains("type set (2: ", "type stream (1: events)", "above 1 MiB", "wrote 24 items");
+            // The server reads its own values here, so this checks the decoding of the file.
+            String running = "redis --from 127.0.0.1:" + port;
+            assertThat(out(running + " --compare")).contains("all 24 items");
+            assertThat(target.pttl("lock")).isBetween(3_000_000L, 3_600_000L);
+            assertThat(target.lrange("list", 0, -1)).isEqualTo(source.lrange("list", 0, -1));
+            assertThat(target.zrangeWithScores("zset600", 0, -1)).isEqualTo(source.zrangeWithScores("zset600", 0, -1));
+
+            source.incr("counter");
+            assertThat(refusal(running)).contains("other content for keys: counter");
+            assertThat(out(running + " --replace")).contains("wrote 1 items");
+            assertThat(target.get("counter")).isEqualTo("42");
+        }
+    }
+
+    private static void fill(Jedis redis) {
+        List<String> values = List.of(
+                "",
+                "7",
+                "-7",
+                "300",
+                "-4000",
+                "20000",
+                "-70000",
+                "9000000",
+                "5000000000",
+                "text",
+                "x".repeat(100),
+                "y".repeat(5_000),
+                "ab".repeat(10_000));
+        values.forEach(value -> redis.set("string" + values.indexOf(value), value));
+        redis.rpush("list", values.toArray(String[]::new));
+        for (int size : new int[] {5, 600}) {
+            IntStream.range(0, size).forEach(i -> {
+                redis.hset("hash" + size, "field" + i, values.get(i % 10));
+                redis.zadd("zset" + size, i == 0 ? Double.NEGATIVE_INFINITY : i / 3.0, "member" + i);
+            });
+        }
+        byte[] noise = new byte[500_000];
+        new Random(1).nextBytes(noise);
+        redis.set(new byte[] {0, (byte) 0xff}, noise);
+        redis.set("huge", "z".repeat(2 << 20));
+        redis.set("counter", "41");
+        redis.psetex("lock", 3_600_000, "worker");
+        redis.rpush(
+                "long", IntStream.range(0, 9_000).mapToObj(i -> "element" + i).toArray(String[]::new));
+        redis.sadd("numbers", "1", "2");
+        redis.sadd("words", "a", "b");
+        redis.xadd("events", StreamEntryID.NEW_ENTRY, Map.of("a", "b"));
+        redis.xgroupCreate("events", "readers", new StreamEntryID(), false);
+        redis.xreadGroup(
+                "readers", "one", new XReadGroupParams(), Map.of("events", StreamEntryID.XREADGROUP_UNDELIVERED_ENTRY));
+        redis.select(3);
+        redis.set("counter", "3");
+        redis.hset("hash", "a", "b");
+        redis.select(0);
+    }
+}

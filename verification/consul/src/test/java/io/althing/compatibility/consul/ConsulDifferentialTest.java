@@ -1,0 +1,236 @@
+package io.althing.compatibility.consul;
+
+import static io.althing.compatibility.consul.SecuredServer.MANAGEMENT;
+import static io.althing.compatibility.consul.SecuredServer.field;
+import static io.althing.compatibility.consul.SecuredServer.policy;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Rcode;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+/// The same requests go to a real Consul and to a member. Statuses must be equal, and so must each
+/// value that Consul returns, except for generated ones. A member may return the further fields of later
+/// versions.
+class ConsulDifferentialTest {
+    private static final int EFFORT = Integer.getInteger("althing.effort", 1);
+    private static final Set<String> GENERATED =
+            Set.of("CreateIndex", "ModifyIndex", "Hash", "CreateTime", "ExpirationTime", "ContentHash");
+    private static final Pattern UUIDS = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+    private static SecuredServer consul;
+    private static SecuredServer member;
+
+    private final List<String> differences = new ArrayList<>();
+
+    /// What `$ID` stands for at each server: the last ID that it has generated.
+    private final Map<Integer, String> ids = new TreeMap<>();
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        consul = SecuredServer.consul(folder);
+        member = SecuredServer.member().bootstrapped();
+    }
+
+    @AfterAll
+    static void stop() {
+        Stream.of(consul, member).filter(Objects::nonNull).forEach(SecuredServer::close);
+    }
+
+    @AfterEach
+    void nothingDiffers() {
+        assertThat(String.join("\n", differences)).isEmpty();
+    }
+
+    private HttpResponse<String> send(SecuredServer server, String token, String request) {
+        String index = "";
+        if (request.contains("$INDEX")) {
+            String found =
+                    server.send(token, "GET " + request.split("[ ?]", 3)[1]).body();
+            index = found.isEmpty() ? "7" : found.replaceAll("(?s).*\"ModifyIndex\": ?(\\d+).*", "$1");
+        }
+        var response = server.send(
+                token,
+                request.replace("$ID", ids.getOrDefault(server.http(), "")).replace("$INDEX", index));
+        if (response.statusCode() == 200
+                && request.matches("(PUT session/create|POST query|PUT acl/(policy|role)) .*")) {
+            ids.put(server.http(), field(response.body(), "ID"));
+        }
+        return response;
+    }
+
+    /// Consul 1.7 responds with 500 to many mistakes for which later versions have 400 or 404.
+    private void compare(String token, String request) {
+        var expected = send(consul, token, request);
+        var actual = send(member, token, request);
+        if (expected.statusCode() != actual.statusCode()
+                && !(expected.statusCode() == 500 && Set.of(400, 404).contains(actual.statusCode()))) {
+            differences.add("%s: %d %s, not %d %s"
+                    .formatted(request, actual.statusCode(), actual.body(), expected.statusCode(), expected.body()));
+        } else if (expected.statusCode() == 200) {
+            compare(request + " ", parsed(expected), parsed(actual));
+        }
+    }
+
+    private static JsonElement parsed(HttpResponse<String> response) {
+        String body = UUIDS.matcher(response.body()).replaceAll("uuid");
+        return response.headers().firstValue("Content-Type").orElse("").contains("json")
+                ? JsonParser.parseString(body)
+                : new JsonPrimitive(body);
+    }
+
+    private static boolean isEmpty(JsonElement json) {
+        return json == null
+                || Set.of("null", "\"\"", "[]", "0", "false").contains(json.toString())
+                || json instanceof JsonObject object
+                        && object.asMap().values().stream().allMatch(ConsulDifferentialTest::isEmpty);
+    }
+
+    private void compare(String place, JsonElement expected, JsonElement actual) {
+        if (expected instanceof JsonObject fields && actual instanceof JsonObject own) {
+            fields.keySet().stream()
+                    .filter(name -> !GENERATED.contains(name))
+                    .forEach(name -> compare(place + "." + name, fields.get(name), own.get(name)));
+        } else if (expected instanceof JsonArray list && actual instanceof JsonArray own && list.size() == own.size()) {
+            IntStream.range(0, list.size()).forEach(i -> compare(place + "[" + i + "]", list.get(i), own.get(i)));
+        } else if (!expected.equals(actual) && !(isEmpty(expected) && isEmpty(actual))) {
+            differences.add(place + ": " + actual + ", not " + expected);
+        }
+    }
+
+    private void script(String name) throws IOException {
+        try (var in = ConsulDifferentialTest.class.getResourceAsStream(name)) {
+            for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList()) {
+                if (line.startsWith("DNS ")) {
+                    String expected = lookUp(consul, line.split(" ", 3));
+                    compare(line, new JsonPrimitive(expected), new JsonPrimitive(lookUp(member, line.split(" ", 3))));
+                } else if (!line.isBlank() && !line.startsWith("#")) {
+                    compare(MANAGEMENT, line);
+                }
+            }
+        }
+    }
+
+    private static String lookUp(SecuredServer server, String[] words) throws IOException {
+        var resolver = new SimpleResolver(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.dns()));
+        resolver.setTCP(true);
+        Message response = resolver.send(
+                Message.newQuery(Record.newRecord(Name.fromString(words[2]), Type.value(words[1]), DClass.IN)));
+        return Rcode.string(response.getRcode())
+                + response.getSection(Section.ANSWER).stream()
+                        .map(Record::toString)
+                        .sorted()
+                        .toList();
+    }
+
+    @Test
+    void catalogHealthSessionsQueriesAclsAndDns() throws IOException {
+        script("differential-requests.txt");
+    }
+
+    @Test
+    void randomRequestsForKeys() {
+        var random = new Random(1);
+        compare(MANAGEMENT, "PUT session/create {'LockDelay':'0s'}");
+        for (int i = 0; i < 400 * EFFORT; i++) {
+            String key = "r/" + name(random);
+            String value = " v" + random.nextInt(3);
+            compare(
+                    MANAGEMENT,
+                    switch (random.nextInt(14)) {
+                        case 0, 1 -> "PUT kv/" + key + "?flags=" + random.nextInt(2) + value;
+                        case 2 -> "PUT kv/" + key + "?cas=" + pick(random, "0", "1", "$INDEX") + value;
+                        case 3 -> "PUT kv/" + key + "?acquire=$ID" + value;
+                        case 4 -> "PUT kv/" + key + "?release=$ID" + value;
+                        case 5 -> "DELETE kv/" + key + pick(random, "", "?recurse", "?cas=1", "?cas=$INDEX");
+                        case 6 ->
+                            "PUT txn [{'KV':{'Verb':'set','Key':'%s','Value':'YQ=='}},{'KV':{'Verb':'%s','Key':'r/%s'}}]"
+                                    .formatted(
+                                            key,
+                                            pick(
+                                                    random,
+                                                    "get",
+                                                    "get-tree",
+                                                    "check-not-exists",
+                                                    "delete",
+                                                    "delete-tree"),
+                                            name(random));
+                        default -> "GET kv/" + key + pick(random, "", "?raw", "?recurse", "?keys", "?keys&separator=/");
+                    });
+        }
+        compare(MANAGEMENT, "PUT session/destroy/$ID");
+        compare(MANAGEMENT, "GET kv/r?recurse");
+    }
+
+    @Test
+    void randomPoliciesAllowTheSame() {
+        var random = new Random(2);
+        for (int round = 0; round < 12 * EFFORT; round++) {
+            for (String part : List.of("a", "b")) {
+                String rules = IntStream.range(0, 5)
+                        .mapToObj(_ -> "%s 'p/%s' { policy = '%s' }"
+                                .formatted(
+                                        pick(random, "key", "key_prefix", "key_prefix"),
+                                        random.nextInt(6) == 0 ? "" : name(random),
+                                        pick(random, "read", "write", "write", "deny")))
+                        .collect(Collectors.joining("\n"));
+                compare(MANAGEMENT, policy(part + round, rules));
+            }
+            String secret = new UUID(1, round).toString();
+            compare(MANAGEMENT, "PUT acl/role {'Name':'r%d','Policies':[{'Name':'b%<d'}]}".formatted(round));
+            compare(
+                    MANAGEMENT,
+                    "PUT acl/token {'SecretID':'%s','Policies':[{'Name':'a%d'}],'Roles':[{'Name':'r%<d'}]}"
+                            .formatted(secret, round));
+            for (int i = 0; i < 25; i++) {
+                compare(
+                        secret,
+                        pick(random, "PUT kv/p/%s x", "GET kv/p/%s", "DELETE kv/p/%s")
+                                .formatted(name(random)));
+            }
+        }
+    }
+
+    private static String name(Random random) {
+        return pick(random, "a", "b") + pick(random, "", "", "a", "/", "/a", "/b", "/a/b");
+    }
+
+    private static String pick(Random random, String... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+}
