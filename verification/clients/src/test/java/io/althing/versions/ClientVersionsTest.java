@@ -1,0 +1,141 @@
+package io.althing.versions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ForeignPrograms;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Old and new clients of etcd, ZooKeeper, Consul and Redis each run a short program: the rows of
+/// docs/understand/client-versions.md. Each client is downloaded into a folder of its own, so this runs
+/// only with `-Dalthing.effort=2`. `-Dclients.only=REGEX` selects rows by their program.
+class ClientVersionsTest {
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final AtomicInteger NAMES = new AtomicInteger();
+    private static final String POM = """
+            <project><modelVersion>4.0.0</modelVersion><groupId>g</groupId><artifactId>a</artifactId><version>1</version>
+            <dependencies><dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>
+            </dependencies></project>
+            """;
+
+    private static TestCluster cluster;
+
+    @TempDir
+    Path folder;
+
+    @BeforeAll
+    static void start() {
+        assumeTrue(Integer.getInteger("althing.effort", 1) > 1, "downloads clients: give -Dalthing.effort=2");
+        cluster = TestCluster.start(
+                1,
+                "--protocols=etcd,zookeeper,consul,redis",
+                "--zookeeper-listen-urls=tcp://127.0.0.1:0",
+                "--consul-listen-urls=tcp://127.0.0.1:0",
+                "--redis-listen-urls=tcp://127.0.0.1:0");
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    /// @param program its name begins with the protocol. It gets a port and a name for its data
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            etcd-java.txt,      io.etcd:jetcd-core:0.5.11
+            etcd-java.txt,      io.etcd:jetcd-core:0.8.7
+            etcd-grpc.py,       etcd3==0.12.0 protobuf==3.20.3
+            etcd-gateway.py,    etcd3gw==2.8.0
+            etcd.go,            go.etcd.io/etcd/client/v3 v3.5.9
+            etcd.go,            go.etcd.io/etcd/client/v3 v3.6.16
+            etcd.js,            etcd3@1.0.2
+            etcd.js,            etcd3@1.1.2
+            zookeeper-java.txt, org.apache.zookeeper:zookeeper:3.4.14
+            zookeeper-java.txt, org.apache.zookeeper:zookeeper:3.9.5
+            zookeeper.py,       kazoo==2.6.1
+            zookeeper.py,       kazoo==2.11.0
+            zookeeper.go,       github.com/go-zookeeper/zk v1.0.2
+            zookeeper.go,       github.com/go-zookeeper/zk v1.0.4
+            zookeeper.js,       node-zookeeper-client@0.2.3
+            zookeeper.js,       node-zookeeper-client@1.1.3
+            consul-api.py,      python-consul==1.1.0
+            consul-api.py,      py-consul==1.8.0
+            consul-api.go,      github.com/hashicorp/consul/api v1.4.0
+            consul-api.go,      github.com/hashicorp/consul/api v1.34.5
+            consul-api.js,      consul@0.40.0
+            consul-api.js,      consul@2.0.1
+            redis-java.txt,     redis.clients:jedis:2.9.3
+            redis-java.txt,     redis.clients:jedis:8.0.2
+            redis-locks.py,     redis==3.5.3
+            redis-locks.py,     redis==8.2.1
+            redis-locks.go,     github.com/go-redis/redis/v8 v8.11.5
+            redis-locks.go,     github.com/redis/go-redis/v9 v9.23.0
+            redis-locks.js,     ioredis@4.28.5
+            redis-locks.js,     ioredis@6.2.0
+            """)
+    void theClientWorks(String program, String client) throws Exception {
+        assumeTrue(program.matches(System.getProperty("clients.only", ".*")), "not selected");
+        try (var source = ClientVersionsTest.class.getResourceAsStream(program)) {
+            String text = new String(source.readAllBytes(), StandardCharsets.UTF_8);
+            Files.writeString(folder.resolve(program), text.replace("\"CLIENT", "\"" + client.split(" ", 2)[0]));
+        }
+        String protocol = program.split("[-.]", 2)[0];
+        int port = protocol.equals("etcd") ? cluster.endpoint(0).getPort() : cluster.protocolPort(0, protocol);
+        run(install(program, client) + " " + program + " " + port + " client" + NAMES.incrementAndGet());
+    }
+
+    /// Returns the command that runs a program with the client.
+    private String install(String program, String client) throws Exception {
+        if (program.endsWith(".py")) {
+            ForeignPrograms.pythonWith("pip");
+            run("python3 -m pip install -q --no-compile --target packages " + client);
+            return "python3";
+        } else if (program.endsWith(".js")) {
+            run("npm install --silent --ignore-scripts --no-audit --prefix . " + client);
+            return "node";
+        } else if (program.endsWith(".go")) {
+            Files.writeString(folder.resolve("go.mod"), "module program\n\ngo 1.22\n\nrequire " + client);
+            return "go run -mod=mod";
+        }
+        Files.writeString(folder.resolve("pom.xml"), POM.formatted((Object[]) client.split(":", 3)));
+        run("mvn -q dependency:build-classpath -Dmdep.outputFile=class-path");
+        return Path.of(System.getProperty("java.home"), "bin", "java") + " -ea -XX:TieredStopAtLevel=1 --source 25 -cp "
+                + Files.readString(folder.resolve("class-path")).strip();
+    }
+
+    private void run(String command) throws Exception {
+        List<String> words = new ArrayList<>(List.of(command.split(" ")));
+        words.set(
+                0,
+                words.getFirst().startsWith("/")
+                        ? words.getFirst()
+                        : ForeignPrograms.find(words.getFirst()).toString());
+        Path output = folder.resolve("output");
+        var builder = new ProcessBuilder(words)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        builder.environment().putAll(Map.of("PYTHONPATH", "packages", "NODE_PATH", "", "GONOSUMDB", "*"));
+        Process process = builder.start();
+        if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            process.destroyForcibly();
+        }
+        assertThat(process.waitFor()).as(Files.readString(output)).isZero();
+    }
+}
