@@ -241,7 +241,8 @@ class MigrationTest {
         redis.set(new byte[] {0, (byte) 0xff}, noise);
         redis.set("huge", "z".repeat(2 << 20));
         redis.set("counter", "41");
-        redis.psetex("lock", 3_600_000, "worker");
+        redis.set("lock", "worker");
+        redis.pexpire("lock", 3_600_000);
         redis.rpush(
                 "long", IntStream.range(0, 9_000).mapToObj(i -> "element" + i).toArray(String[]::new));
         redis.sadd("numbers", "1", "2");
