@@ -1,8 +1,11 @@
 package io.althing.cli;
 
 import io.althing.cli.command.CommandGroup;
+import io.althing.cli.importer.EtcdMigration;
 import io.althing.cli.migrate.apollo.ApolloMigration;
+import io.althing.cli.migrate.consul.ConsulMigration;
 import io.althing.cli.migrate.nacos.NacosMigration;
+import io.althing.cli.migrate.redis.RedisMigration;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.zookeeper.ZooKeeperMigration;
 import picocli.CommandLine;
@@ -13,7 +16,12 @@ final class MigrateCommands {
 
     static CommandLine of(Terminal terminal) {
         CommandLine from = CommandGroup.of(
-                new ZooKeeperMigration(terminal), new NacosMigration(terminal), new ApolloMigration(terminal));
+                new EtcdMigration(terminal),
+                new ZooKeeperMigration(terminal),
+                new ConsulMigration(terminal),
+                new NacosMigration(terminal),
+                new ApolloMigration(terminal),
+                new RedisMigration(terminal));
         from.getCommandSpec()
                 .name("from")
                 .usageMessage()

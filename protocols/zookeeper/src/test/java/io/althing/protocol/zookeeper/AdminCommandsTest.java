@@ -6,6 +6,8 @@ import com.google.gson.JsonElement;
 import io.althing.platform.SoloMember;
 import java.util.List;
 import java.util.Map;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.Ids;
 import org.junit.jupiter.api.Test;
 
 /// The commands of ZooKeeper's admin server.
@@ -24,6 +26,24 @@ class AdminCommandsTest {
             server.member.leaderId = SoloMember.ID + 1;
             server.member.isLearner = true;
             assertThat(value(server, "leader", "is_leader").getAsBoolean()).isFalse();
+        }
+    }
+
+    @Test
+    void mntrCountsWhatClientsDo() throws Exception {
+        try (var server = new ZooKeeperFixture()) {
+            assertThat(server.figure("last_proposal_size")).isEqualTo(-1);
+            var client = server.client();
+            client.create("/large", new byte[5_000], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            client.getData("/large", false, null);
+            for (String size : List.of(
+                    "approximate_data_size", "max_proposal_size", "max_client_response_size", "bytes_received_count")) {
+                assertThat(server.figure(size)).as(size).isBetween(5_000L, 7_000L);
+            }
+            for (String count : List.of("cnt_updatelatency", "cnt_readlatency", "connection_request_count")) {
+                assertThat(server.figure(count)).as(count).isOne();
+            }
+            assertThat(server.figure("pending_syncs")).isZero();
         }
     }
 

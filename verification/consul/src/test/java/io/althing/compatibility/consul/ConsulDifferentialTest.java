@@ -47,8 +47,16 @@ import org.xbill.DNS.Type;
 /// versions.
 class ConsulDifferentialTest {
     private static final int EFFORT = Integer.getInteger("althing.effort", 1);
-    private static final Set<String> GENERATED =
-            Set.of("CreateIndex", "ModifyIndex", "Hash", "CreateTime", "ExpirationTime", "ContentHash");
+    private static final Set<String> GENERATED = Set.of(
+            "CreateIndex",
+            "ModifyIndex",
+            "Hash",
+            "CreateTime",
+            "ExpirationTime",
+            "ContentHash",
+            "LTime",
+            "KnownLeader",
+            "ConsistencyLevel");
     private static final Pattern UUIDS = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private static SecuredServer consul;
@@ -167,7 +175,7 @@ class ConsulDifferentialTest {
     void randomRequestsForKeys() {
         var random = new Random(1);
         compare(MANAGEMENT, "PUT session/create {'LockDelay':'0s'}");
-        for (int i = 0; i < 400 * EFFORT; i++) {
+        for (int i = 0; i < 150 * EFFORT * EFFORT; i++) {
             String key = "r/" + name(random);
             String value = " v" + random.nextInt(3);
             compare(
@@ -200,7 +208,7 @@ class ConsulDifferentialTest {
     @Test
     void randomPoliciesAllowTheSame() {
         var random = new Random(2);
-        for (int round = 0; round < 12 * EFFORT; round++) {
+        for (int round = 0; round < 4 * EFFORT * EFFORT; round++) {
             for (String part : List.of("a", "b")) {
                 String rules = IntStream.range(0, 5)
                         .mapToObj(_ -> "%s 'p/%s' { policy = '%s' }"

@@ -62,8 +62,8 @@ final class AgentChecks {
     private static void register(ApiCall call) {
         JsonFields fields = BodySchema.AGENT_CHECK.read(call);
         String instance = fields.text("ServiceID");
-        Check check =
-                CheckJson.parseForAgent(fields, call.agentNode(), instance, fields.text("Name"), call.otherAgent());
+        Check check = CheckJson.parseForAgent(
+                fields, call.agentNode(), instance, instance, fields.text("Name"), call.otherAgent());
         RegistryChanges.read(call, changes -> {
             changes.putKeepingHealth(check);
             changes.write(call::respondOk);

@@ -131,8 +131,8 @@ final class AgentServices {
     private static List<Check> checks(JsonFields fields, InstanceId instance, String agent) {
         var checks = new ArrayList<Check>();
         CheckJson.inService(fields, instance.name())
-                .forEach((name, check) ->
-                        checks.add(CheckJson.parseForAgent(check, instance.node(), instance.name(), name, agent)));
+                .forEach((name, check) -> checks.add(CheckJson.parseForAgent(
+                        check, instance.node(), instance.name(), fields.text("Name"), name, agent)));
         return checks;
     }
 

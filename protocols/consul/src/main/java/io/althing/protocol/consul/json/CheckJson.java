@@ -64,15 +64,17 @@ public final class CheckJson {
     /// Reads a check that an agent or the cluster runs.
     ///
     /// @param instance the ID of its service instance; empty for a check of the node
+    /// @param service for its title, unless it has one
     /// @param name its ID unless the registration has one
     /// @param agent the node whose agent runs the check; empty if the members do
     /// @throws ApiException if it is not valid
-    public static Check parseForAgent(JsonFields fields, String node, String instance, String name, String agent) {
+    public static Check parseForAgent(
+            JsonFields fields, String node, String instance, String service, String name, String agent) {
         String id = id(fields, name);
         String title = fields.text("Name");
         return new Check(
                 new CheckId(node, NameRules.checked("check ID", id)),
-                title.isEmpty() ? "Service '" + instance + "' check" : title,
+                title.isEmpty() ? "Service '" + service + "' check" : title,
                 instance,
                 HealthText.parse(fields.text("Status").isEmpty() ? "critical" : fields.text("Status")),
                 "",
