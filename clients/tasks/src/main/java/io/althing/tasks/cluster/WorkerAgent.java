@@ -36,6 +36,7 @@ public final class WorkerAgent {
             """;
 
     private static final int MISUSED = 2;
+    private static final int UNSAFE_FLAG_RELEASE = 23;
     private static final long PAUSE_MILLIS_MIN = 500;
     private static final long PAUSE_MILLIS_MAX = 10_000;
     private static final long STOP_SECONDS = 10;
@@ -91,6 +92,10 @@ public final class WorkerAgent {
                 "-cp",
                 System.getProperty("java.class.path"),
                 "io.althing.tasks.node.NodeMain"));
+        if (Runtime.version().feature() >= UNSAFE_FLAG_RELEASE) {
+            // Otherwise each start logs four lines about protobuf.
+            command.add(1, "--sun-misc-unsafe-memory-access=allow");
+        }
         command.addAll(List.of("--address", value(flags, "--server", ".+", "")));
         command.addAll(List.of("--host", value(flags, "--address", ".+", "127.0.0.1")));
         command.addAll(List.of("--resources", "CPU=" + cpus + (resources.isEmpty() ? "" : "," + resources)));

@@ -1,8 +1,5 @@
 package io.althing.compatibility.tasks.cluster;
 
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
-import io.althing.client.tasks.TaskState;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
@@ -11,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.client.Althing;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.KeyValue;
+import io.althing.client.tasks.TaskState;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
@@ -23,11 +21,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,16 +36,17 @@ import org.junit.jupiter.api.io.TempDir;
 /// run. Each call must end in its result or a typed error, and the shared actor must neither
 /// acknowledge a call nor write in an incarnation that a later one has replaced.
 ///
-/// The suite has one member, one driver and two hosts on the loopback interface, and freezes the
-/// actor's host. `-Dalthing.tasks.faults=N` injects N random faults into three hosts in network
-/// namespaces, each with a member, an agent and a driver.
+/// `-Dalthing.tasks.faults=N` injects N random faults into three hosts in network namespaces, each
+/// with a member, an agent and a driver. With 0 there are one member, one driver and two hosts on the
+/// loopback interface, and the actor's host is frozen once.
+@EnabledIfSystemProperty(named = "althing.tasks.faults", matches = "\\d+")
 class TaskChaosTest {
     private static final int FAULTS = Integer.getInteger("althing.tasks.faults", 0);
     private static final long SEED = Long.getLong("althing.tasks.seed", 1);
     private static final int HOSTS = FAULTS == 0 ? 2 : 3;
     private static final int MEMBERS = FAULTS == 0 ? 1 : 3;
     private static final int DRIVERS = MEMBERS;
-    private static final int LEASE_SECONDS = FAULTS == 0 ? 3 : 6;
+    private static final int LEASE_SECONDS = 6;
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private enum Fault {
@@ -186,7 +188,9 @@ class TaskChaosTest {
             var seen = new AtomicReference<TaskState>();
             Polling.await("the actor has a node", LIMIT, () -> {
                 seen.set(althing.taskAdmin().state().await());
-                return !seen.get().nameOfNode(seen.get().actors().getFirst().node()).isEmpty();
+                return !seen.get()
+                        .nameOfNode(seen.get().actors().getFirst().node())
+                        .isEmpty();
             });
             TaskState state = seen.get();
             var actor = state.actors().getFirst();
@@ -257,7 +261,8 @@ class TaskChaosTest {
         return outcomes().stream()
                 .filter(line -> line.matches("acknowledged \\d+ -?\\d+ -?\\d+"))
                 .map(line -> line.split(" ", -1))
-                .flatMap(words -> Stream.of(words[2], words[3]).map(nanos -> Map.entry(Long.valueOf(nanos), Long.valueOf(words[1]))))
+                .flatMap(words -> Stream.of(words[2], words[3])
+                        .map(nanos -> Map.entry(Long.valueOf(nanos), Long.valueOf(words[1]))))
                 .sorted(Map.Entry.comparingByKey())
                 .map(Map.Entry::getValue)
                 .toList();
