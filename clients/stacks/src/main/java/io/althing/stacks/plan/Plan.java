@@ -2,6 +2,7 @@ package io.althing.stacks.plan;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.althing.format.hcl.value.Value;
 import io.althing.stacks.state.JournaledState;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.StateObject;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
@@ -71,7 +73,7 @@ public record Plan(
 
     /// Returns 64 hexadecimal digits that are equal for the same changes of the same state.
     ///
-    /// They cover sensitive values too, so the hash is a slow one, which hampers guessing.
+    /// They cover sensitive values too. If there are any, the hash is slow, which hampers guessing.
     public String digest() {
         StringBuilder all = new StringBuilder(options.toString());
         pending()
@@ -82,10 +84,14 @@ public record Plan(
                         .append(change.after().unmarked()));
         outputs.forEach(output ->
                 all.append('\n').append(output.name()).append(output.after().unmarked()));
+        boolean hasSecrets = Stream.concat(
+                        pending().stream().flatMap(each -> Stream.of(each.before(), each.after())),
+                        outputs.stream().map(OutputChange::after))
+                .anyMatch(Value::containsSensitive);
         var key = new PBEKeySpec(
                 JournaledState.fingerprintOf(all.toString()).toCharArray(),
                 basis.fingerprint().getBytes(UTF_8),
-                DIGEST_ROUNDS,
+                hasSecrets ? DIGEST_ROUNDS : 1,
                 256);
         try {
             return HexFormat.of()
