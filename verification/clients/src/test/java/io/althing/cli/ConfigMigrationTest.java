@@ -141,7 +141,7 @@ class ConfigMigrationTest {
                 "ann/base/PRO/default.cluster.metadata", "{}",
                 "ann/base/PRO/base+default+common.properties",
                         "[{\"key\":\"\",\"comment\":\"#\"},"
-                        + "{\"key\":\"a b\",\"value\":\" 一\\n\\\\\"},{\"key\":\"c\",\"value\":\"1\"}]",
+                                + "{\"key\":\"a b\",\"value\":\" 一\\n\\\\\"},{\"key\":\"c\",\"value\":\"1\"}]",
                 "ann/shop/PRO/shop+default+common.properties", "[{\"key\":\"c\",\"value\":\"2\"}]",
                 "ann/shop/PRO/shop+east+limits.yml", "[{\"key\":\"content\",\"value\":\"a: 1\"}]");
         var ran = migrate("apollo", export);

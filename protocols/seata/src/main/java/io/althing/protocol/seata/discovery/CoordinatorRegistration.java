@@ -24,6 +24,7 @@ import io.althing.platform.controller.ControllerSpec;
 import io.althing.platform.read.OwnState;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
+import io.althing.store.command.ModuleResponse;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -180,10 +181,18 @@ public final class CoordinatorRegistration implements Controller {
         return context.write(ZooKeeperModule.MACHINE, create)
                 .thenCompose(attached -> {
                     session = ((ZooKeeperResponse.Attached) attached).session();
-                    var write = new ZooKeeperRequest.Write(session, List.of(), true, creation(znode(address)));
-                    return context.write(ZooKeeperModule.MACHINE, write);
+                    return writeZnode(address);
                 })
+                // Members that start together create the same parents.
+                .thenCompose(response -> response instanceof ZooKeeperResponse.Done
+                        ? CompletableFuture.completedFuture(response)
+                        : writeZnode(address))
                 .thenAccept(response -> require(response instanceof ZooKeeperResponse.Done, response));
+    }
+
+    private CompletableFuture<ModuleResponse> writeZnode(InetSocketAddress address) {
+        var write = new ZooKeeperRequest.Write(session, List.of(), true, creation(znode(address)));
+        return context.write(ZooKeeperModule.MACHINE, write);
     }
 
     /// Creates the missing parents, and replaces the node that this member had before a restart.
