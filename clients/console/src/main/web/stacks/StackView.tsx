@@ -112,7 +112,7 @@ function Drift({ of }: { of: StackDetails }) {
       <p>
         {drift.count > 0 && (
           <>
-            <span class="warn">{t('stacks.differing', { count: count(drift.count) })}</span>{' '}
+            <span class="warn">{t('stacks.differing', { count: count(drift.count) })}</span> {t('stacks.since')}{' '}
             <Age millis={drift.sinceMillis} />{' '}
           </>
         )}
@@ -160,10 +160,12 @@ function Runs({ of }: { of: StackDetails }) {
 export function StackView({ name }: { name: string }) {
   const { value: of, failure } = useLatest(() => api.stacks.describe({ name }), FOLLOW_MILLIS);
   const [action, ask] = useState<Action | null>(null);
+  const isRunning = of?.summary.run.status === 'RUNNING';
   return (
     <>
       {failure && <p class="failure" role="alert">{failure}</p>}
       {of && <Head of={of} ask={ask} />}
+      {of && isRunning && <Runs of={of} />}
       {of && of.summary.drift.checkedMillis > 0 && <Drift of={of} />}
       {of && of.plans.length > 0 && (
         <section class="panel" data-test="plans">
@@ -173,7 +175,7 @@ export function StackView({ name }: { name: string }) {
           ))}
         </section>
       )}
-      {of && of.runs.length > 0 && <Runs of={of} />}
+      {of && of.runs.length > 0 && !isRunning && <Runs of={of} />}
       {of && of.versions.length > 0 && <Versions of={of} ask={ask} />}
       {of && of.events.length > 0 && <Events of={of} />}
       {action && (

@@ -105,7 +105,8 @@ final class StateChangeCommands {
             super(
                     terminal,
                     "unlock",
-                    "Release the lock of a state by force. Later writes of its holder are refused. The audit log records it.");
+                    "Release the lock of a state by force. Later writes of its holder are refused."
+ + " The audit log records it.");
         }
 
         @Override
@@ -165,7 +166,8 @@ final class StateChangeCommands {
         protected void execute(Althing althing) {
             if (expirySeconds == null && requiresLock == null && allowsPush == null) {
                 throw CommandFailure.misused(
-                        "name what to change: --lock-expiry, --require-lock or --allow-push; `state show` shows the policy");
+                        "name what to change: --lock-expiry, --require-lock or --allow-push;"
+ + " `state show` shows the policy");
             }
             StackAdmin admin = althing.stackAdmin();
             if (expirySeconds != null) {

@@ -88,7 +88,8 @@ class ModuleMutantsTest {
                 .allMatch(
                         mutant -> mutant.name()
                                 .matches(
-                                        "(actor|reference|configuration|transaction|messaging|consul|kubernetes|redis|stack)-.*"));
+                                        "(actor|reference|configuration|transaction|messaging"
+ + "|consul|kubernetes|redis|stack)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)

@@ -45,7 +45,8 @@ class StateComparisonTest {
     @Test
     void aValueIsHiddenIfEitherStateMarksItOrItIsACopyOrIsNamedLikeASecret() throws IOException {
         String marked = "{'attributes':{'map':{'hidden1':'hidden2'},'copy':'hidden2','db_password':'hidden3','size':1},"
-                + "'sensitive_attributes':[[{'type':'get_attr','value':'map'},{'type':'index','value':{'value':'k'}}]]}";
+                + "'sensitive_attributes':[[{'type':'get_attr','value':'map'},"
+ + "{'type':'index','value':{'value':'k'}}]]}";
         String unmarked =
                 "{'attributes':{'map':{'hidden4':'hidden5'},'copy':'hidden6','db_password':'hidden7','size':2}}";
         String before = state("1.11.5", "'o':{'value':'hidden8','sensitive':true}", marked);
