@@ -1,6 +1,8 @@
 package io.althing.server;
 
 import io.althing.agent.AgentProcess;
+import io.althing.agent.drift.DriftAgent;
+import io.althing.agent.drift.DriftOptions;
 import io.althing.agent.node.NodeAgent;
 import io.althing.agent.node.NodeOptions;
 import io.althing.cli.local.Launcher;
@@ -138,9 +140,12 @@ public final class Main {
             StandardStreams.out(
                     NodeOptions.isSelected(arguments)
                             ? NodeOptions.USAGE
-                            : AgentProcess.usage()
-                                    + "\nWith --node and no name, it is a node of Kubernetes:"
-                                    + " see `althing agent --node --help`.\n");
+                            : DriftOptions.isSelected(arguments)
+                                    ? DriftOptions.USAGE
+                                    : AgentProcess.usage()
+                                            + "\nWith --stack, it watches a stack for drift: see `althing agent --stack --help`."
+                                            + "\nWith --node and no name, it is a node of Kubernetes:"
+                                            + " see `althing agent --node --help`.\n");
             return;
         }
         SLF4JBridgeHandler.removeHandlersForRootLogger();
@@ -148,7 +153,9 @@ public final class Main {
         try {
             Runnable stop = NodeOptions.isSelected(arguments)
                     ? NodeAgent.start(NodeOptions.parse(arguments, System.getenv()))::close
-                    : AgentProcess.start(arguments, System.getenv())::close;
+                    : DriftOptions.isSelected(arguments)
+                            ? DriftAgent.start(DriftOptions.parse(arguments, System.getenv()))::close
+                            : AgentProcess.start(arguments, System.getenv())::close;
             Runtime.getRuntime()
                     .addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {
                         stop.run();

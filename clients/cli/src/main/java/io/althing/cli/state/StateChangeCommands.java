@@ -106,7 +106,7 @@ final class StateChangeCommands {
                     terminal,
                     "unlock",
                     "Release the lock of a state by force. Later writes of its holder are refused."
- + " The audit log records it.");
+                            + " The audit log records it.");
         }
 
         @Override
@@ -165,9 +165,8 @@ final class StateChangeCommands {
         @Override
         protected void execute(Althing althing) {
             if (expirySeconds == null && requiresLock == null && allowsPush == null) {
-                throw CommandFailure.misused(
-                        "name what to change: --lock-expiry, --require-lock or --allow-push;"
- + " `state show` shows the policy");
+                throw CommandFailure.misused("name what to change: --lock-expiry, --require-lock or --allow-push;"
+                        + " `state show` shows the policy");
             }
             StackAdmin admin = althing.stackAdmin();
             if (expirySeconds != null) {

@@ -1,5 +1,6 @@
 package io.althing.architecture.docs;
 
+import io.althing.agent.drift.DriftOptions;
 import io.althing.agent.node.NodeOptions;
 import io.althing.cli.Cli;
 import io.althing.server.config.ServerConfig;
@@ -84,7 +85,11 @@ final class CommandSyntax {
                 parse("io.althing.tasks.cluster.WorkerAgent", words);
             } else if (command.equals("agent") && !isPartial) {
                 parse(
-                        NodeOptions.isSelected(words) ? NodeOptions.class.getName() : "io.althing.agent.AgentOptions",
+                        NodeOptions.isSelected(words)
+                                ? NodeOptions.class.getName()
+                                : DriftOptions.isSelected(words)
+                                        ? DriftOptions.class.getName()
+                                        : "io.althing.agent.AgentOptions",
                         words,
                         Map.of());
             } else if (TOOL_PARSERS.containsKey(command)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.agent.AgentProcess;
+import io.althing.agent.drift.DriftOptions;
 import io.althing.agent.node.NodeOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +37,8 @@ class GeneratedListsTest {
                 ProgramLists.etcdFlags(),
                 "agent-flags",
                 ProgramLists.agentFlags(AgentProcess.usage()),
+                "drift-flags",
+                ProgramLists.agentFlags(DriftOptions.USAGE),
                 "node-flags",
                 ProgramLists.agentFlags(NodeOptions.USAGE),
                 "commands",

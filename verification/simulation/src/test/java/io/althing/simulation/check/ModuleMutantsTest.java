@@ -85,11 +85,9 @@ class ModuleMutantsTest {
         assertThat(PatchFile.of(Patch.Kind.MUTANT))
                 .filteredOn(mutant -> !mutant.test().isEmpty())
                 .isEqualTo(MUTANTS)
-                .allMatch(
-                        mutant -> mutant.name()
-                                .matches(
-                                        "(actor|reference|configuration|transaction|messaging"
- + "|consul|kubernetes|redis|stack)-.*"));
+                .allMatch(mutant -> mutant.name()
+                        .matches("(actor|reference|configuration|transaction|messaging"
+                                + "|consul|kubernetes|redis|stack)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)

@@ -46,7 +46,7 @@ class StateComparisonTest {
     void aValueIsHiddenIfEitherStateMarksItOrItIsACopyOrIsNamedLikeASecret() throws IOException {
         String marked = "{'attributes':{'map':{'hidden1':'hidden2'},'copy':'hidden2','db_password':'hidden3','size':1},"
                 + "'sensitive_attributes':[[{'type':'get_attr','value':'map'},"
- + "{'type':'index','value':{'value':'k'}}]]}";
+                + "{'type':'index','value':{'value':'k'}}]]}";
         String unmarked =
                 "{'attributes':{'map':{'hidden4':'hidden5'},'copy':'hidden6','db_password':'hidden7','size':2}}";
         String before = state("1.11.5", "'o':{'value':'hidden8','sensitive':true}", marked);

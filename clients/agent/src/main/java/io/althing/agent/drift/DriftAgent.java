@@ -1,0 +1,177 @@
+package io.althing.agent.drift;
+
+import io.althing.agent.flags.AgentFlags;
+import io.althing.client.Althing;
+import io.althing.client.error.AlthingException;
+import io.althing.client.error.NotFoundException;
+import io.althing.client.stack.RemoteStack;
+import io.althing.client.stack.StackPlan;
+import io.althing.client.stack.StackSummary;
+import io.althing.stacks.StackException;
+import io.althing.stacks.cluster.ClusterBackend;
+import io.althing.stacks.engine.Stack;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// `althing agent --stack`: checks one stack again and again. Each check reads the folder anew and
+/// has providers of its own, so that nothing of a failed one remains.
+public final class DriftAgent implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(DriftAgent.class.getName());
+    private static final Duration APPROVAL_PERIOD = Duration.ofSeconds(1);
+    private static final Duration STOP_WAIT = Duration.ofSeconds(60);
+    private static final int DOUBLINGS_MAX = 5;
+
+    private final DriftOptions options;
+    private final Althing client;
+    private final RemoteStack remote;
+    private final String host = AgentFlags.hostName();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final Thread thread = Thread.ofPlatform().name("drift").daemon(true).unstarted(this::run);
+    private volatile @Nullable Stack open;
+
+    private DriftAgent(DriftOptions options) {
+        this.options = options;
+        this.client =
+                Althing.connect(options.servers().stream().map(URI::toString).toList(), options.connection());
+        this.remote = client.stack(options.name());
+    }
+
+    /// @throws IOException if the folder does not exist
+    public static DriftAgent start(DriftOptions options) throws IOException {
+        if (!Files.isDirectory(options.stack().folder())) {
+            throw new IOException("--stack needs a folder with .tf files, and there is none at "
+                    + options.stack().folder());
+        }
+        var agent = new DriftAgent(options);
+        LOG.log(
+                System.Logger.Level.INFO,
+                "event=drift_agent_started stack={0} folder={1} policy={2}",
+                options.name(),
+                options.stack().folder(),
+                options.policy());
+        agent.thread.start();
+        return agent;
+    }
+
+    private void run() {
+        int failures = 0;
+        DriftCheck.Outcome outcome;
+        do {
+            outcome = checkOrReport();
+            failures = outcome.isStuck() ? Math.min(failures + 1, DOUBLINGS_MAX) : 0;
+        } while (pause(options.interval().multipliedBy(1L << failures), outcome.pendingPlan()));
+    }
+
+    private DriftCheck.Outcome checkOrReport() {
+        boolean isPlanning = false;
+        try {
+            if (!isReady()) {
+                return DriftCheck.Outcome.QUIET;
+            }
+            try (Stack stack = Stack.open(options.stack(), new ClusterBackend(remote, Duration.ZERO))) {
+                open = stack;
+                isPlanning = true;
+                return stopped.getCount() == 0
+                        ? DriftCheck.Outcome.QUIET
+                        : new DriftCheck(stack, remote, options.policy(), host).run();
+            }
+        } catch (StackException | AlthingException e) {
+            report(Objects.requireNonNullElse(e.getMessage(), "the check has failed"));
+            // Only a failure of the providers is a reason to spare them.
+            return new DriftCheck.Outcome(0, isPlanning && e instanceof StackException);
+        } catch (RuntimeException e) {
+            // The message of a defect may have a value of the state.
+            report("the agent has a defect: " + e.getClass().getName() + " at " + e.getStackTrace()[0]);
+            return new DriftCheck.Outcome(0, true);
+        } finally {
+            open = null;
+        }
+    }
+
+    /// Returns false while another client works on the stack.
+    private boolean isReady() {
+        StackSummary stack;
+        try {
+            stack = remote.describe().summary();
+        } catch (NotFoundException _) {
+            stack = null;
+        }
+        if (stack != null && stack.lock().isPresent()) {
+            return false;
+        }
+        if (stack != null && stack.isInterrupted()) {
+            throw new StackException("an apply was interrupted: run `althing ctl stack recover` in its folder");
+        }
+        // With a mistyped name, the agent would create all resources a second time.
+        if (stack == null || stack.state().isEmpty()) {
+            throw new StackException("the stack " + options.name() + " has no state: apply it once, or correct --name");
+        }
+        return true;
+    }
+
+    private void report(String error) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "event=drift_check_failed stack={0} reason=\"{1}\"",
+                options.name(),
+                error);
+        try {
+            remote.reportFailedCheck(host, error);
+        } catch (AlthingException e) {
+            LOG.log(System.Logger.Level.WARNING, "event=drift_not_reported reason=\"{0}\"", e.getMessage());
+        }
+    }
+
+    /// Waits for the next check, which an approval brings forward. Returns false at a stop.
+    private boolean pause(Duration time, long pendingPlan) {
+        long endNanos = System.nanoTime() + time.toNanos();
+        try {
+            for (long rest = time.toNanos(); rest > 0; rest = endNanos - System.nanoTime()) {
+                if (stopped.await(
+                        pendingPlan == 0 ? rest : Math.min(rest, APPROVAL_PERIOD.toNanos()), TimeUnit.NANOSECONDS)) {
+                    return false;
+                }
+                if (pendingPlan != 0 && isDecided(pendingPlan)) {
+                    break;
+                }
+            }
+            return true;
+        } catch (InterruptedException _) {
+            return false;
+        }
+    }
+
+    private boolean isDecided(long plan) {
+        try {
+            return remote.describe().plans().stream()
+                    .noneMatch(each -> each.number() == plan && each.status() == StackPlan.Status.PENDING);
+        } catch (AlthingException _) {
+            // The next check reports it.
+            return false;
+        }
+    }
+
+    /// Lets the running steps of an apply end, for at most a minute. The journal has what is done by then.
+    @Override
+    public void close() {
+        stopped.countDown();
+        Stack stack = open;
+        if (stack != null) {
+            stack.stop();
+        }
+        try {
+            if (!thread.join(STOP_WAIT) && stack != null) {
+                stack.close();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        client.close();
+    }
+}

@@ -1,0 +1,90 @@
+package io.althing.agent.drift;
+
+import io.althing.client.stack.RemoteStack;
+import io.althing.client.stack.StackPlan;
+import io.althing.client.stack.StackSummary;
+import io.althing.stacks.StackException;
+import io.althing.stacks.engine.ApplyResult;
+import io.althing.stacks.engine.Stack;
+import io.althing.stacks.plan.Plan;
+import io.althing.stacks.plan.PlanOptions;
+import io.althing.stacks.plan.PlannedAction;
+import io.althing.stacks.state.ApplyListener;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// One check of a stack: it plans, reports the difference, and applies the plan if it may.
+record DriftCheck(Stack stack, RemoteStack remote, DriftOptions.Policy policy, String agent) {
+    private static final System.Logger LOG = System.getLogger(DriftCheck.class.getName());
+
+    /// @param pendingPlan the number of the plan that waits for approval; 0 for none
+    /// @param isStuck whether an apply has not removed the difference
+    record Outcome(long pendingPlan, boolean isStuck) {
+        static final Outcome QUIET = new Outcome(0, false);
+    }
+
+    /// @throws StackException if the plan or the apply fails
+    Outcome run() {
+        Plan plan = stack.plan(PlanOptions.normal());
+        if (isOvertaken(plan)) {
+            return Outcome.QUIET;
+        }
+        if (!plan.hasChanges() || policy == DriftOptions.Policy.REPORT) {
+            report(plan, 0);
+            return Outcome.QUIET;
+        }
+        if (policy == DriftOptions.Policy.CONVERGE && onlyRepairs(plan)) {
+            report(plan, 0);
+            return apply(plan);
+        }
+        StackPlan submitted = remote.submitPlan(plan.digest(), plan.serial(), plan.summary(), plan.text());
+        report(plan, submitted.number());
+        return submitted.status() == StackPlan.Status.APPROVED
+                ? apply(plan)
+                : new Outcome(submitted.status() == StackPlan.Status.PENDING ? submitted.number() : 0, false);
+    }
+
+    /// The changes of an apply by another client would look like drift.
+    private boolean isOvertaken(Plan plan) {
+        StackSummary now = remote.describe().summary();
+        return now.lock().isPresent()
+                || now.state().filter(state -> state.serial() == plan.serial()).isEmpty();
+    }
+
+    /// The agent's files may be older than those that were applied last. Their plan would destroy
+    /// the newer resources, or undo changes although nothing has drifted.
+    private static boolean onlyRepairs(Plan plan) {
+        return plan.pending().stream()
+                        .anyMatch(change ->
+                                plan.drifted().contains(change.address().toString()))
+                && plan.pending().stream().noneMatch(change -> change.action() == PlannedAction.DELETE);
+    }
+
+    private Outcome apply(Plan plan) {
+        ApplyResult result = stack.apply(plan, ApplyListener.NONE);
+        LOG.log(
+                System.Logger.Level.INFO,
+                "event=drift_applied stack={0} summary=\"{1}\"",
+                remote.name(),
+                result.summary());
+        if (!result.succeeded()) {
+            throw new StackException("the apply has failed: " + String.join("; ", result.problems()));
+        }
+        Plan next = stack.plan(PlanOptions.normal());
+        if (isOvertaken(next)) {
+            return Outcome.QUIET;
+        }
+        report(next, 0);
+        return new Outcome(0, next.hasChanges());
+    }
+
+    private void report(Plan plan, long submitted) {
+        List<String> differing = Stream.concat(
+                        plan.pending().stream().map(change -> change.address().toString()),
+                        plan.pending().isEmpty()
+                                ? plan.outputs().stream().map(output -> "output." + output.name())
+                                : Stream.empty())
+                .toList();
+        remote.reportDrift(agent, differing, differing.isEmpty() ? "" : plan.text(), submitted);
+    }
+}
