@@ -62,11 +62,12 @@ final class StackRunWriter {
                 new Run(start.runId(), Run.Status.RUNNING, start.operation(), user, who, keys.calendarMillis(), 0, ""));
         TEXTS.put(keys, new TextKey(name, TextKey.Owner.RUN, number), start.planText());
         locks.update(holder.with(holder.batches(), number));
-        for (var row : plans()) {
-            if (row.value().isOpen() && row.value().digest().equals(start.planDigest())) {
-                PLANS.put(keys, row.key(), row.value().with(Plan.Status.APPLIED));
-            }
-        }
+        // The engine may have saved the refreshed state under this lock, which has superseded the plan.
+        plans().stream()
+                .filter(row -> row.value().digest().equals(start.planDigest()))
+                .findFirst()
+                .filter(row -> row.value().status() != Plan.Status.REJECTED)
+                .ifPresent(row -> PLANS.put(keys, row.key(), row.value().with(Plan.Status.APPLIED)));
         long oldest = number - RUNS_MAX;
         RUNS.delete(keys, Entry.of(name, oldest));
         STEPS.where(name, oldest).delete(keys, STEPS_MAX);
