@@ -128,7 +128,7 @@ class ArchitectureRulesTest {
                         "agent",
                         "gossip store platform feature.registry feature.kubernetes protocol.consul protocol.dns"
                                 + " format.hcl"
- + " client stacks"),
+                                + " client stacks"),
                 Map.entry("spring", "client"),
                 Map.entry("kafka", "client"),
                 Map.entry("examples", "client"),

@@ -74,7 +74,7 @@ public final class DriftAgent implements AutoCloseable {
             if (!isReady()) {
                 return DriftCheck.Outcome.QUIET;
             }
-            try (Stack stack = Stack.open(options.stack(), new ClusterBackend(remote, Duration.ZERO))) {
+            try (Stack stack = Stack.openWith(options.stack(), new ClusterBackend(remote, Duration.ZERO), client)) {
                 open = stack;
                 isPlanning = true;
                 return stopped.getCount() == 0
