@@ -127,8 +127,7 @@ class ArchitectureRulesTest {
                 Map.entry(
                         "agent",
                         "gossip store platform feature.registry feature.kubernetes protocol.consul protocol.dns"
-                                + " format.hcl"
-                                + " client stacks"),
+                                + " format.hcl client stacks"),
                 Map.entry("spring", "client"),
                 Map.entry("kafka", "client"),
                 Map.entry("examples", "client"),
