@@ -18,8 +18,7 @@ final class GroupKind implements ManagedKind {
                 Argument.identity("name", "The group's name."),
                 Argument.optional(
                         "ordered", Value.FALSE, "Whether messages with one order key are delivered in order."),
-                Argument.optional(
-                        "max_attempts", Value.of(standard.maxAttempts()), "Deliveries before the dead letters."),
+                Argument.optional("max_attempts", Value.of(standard.maxAttempts()), "Deliveries of a message at most."),
                 Argument.optional(
                         "first_delay_millis", Value.of(standard.firstDelay().toMillis()), "The first retry's delay."),
                 Argument.optional(

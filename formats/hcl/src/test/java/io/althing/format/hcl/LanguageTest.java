@@ -118,8 +118,10 @@ class LanguageTest {
     void sensitiveValuesAppearInNoResultOrError() {
         Value results = evaluate("""
                 ["a${secret}", upper(secret), { (secret) = 1 }, [for c in split(",", secret) : c], toset([secret]),
-                 jsonencode({ a = secret }), zipmap([secret], [1]), keys({ (secret) = 1 }), flatten([split(",", secret)]),
-                 templatestring("$${a}", { a = secret }), {}[secret], tonumber(secret), file(secret), lookup({}, secret),
+                 jsonencode({ a = secret }), zipmap([secret], [1]), keys({ (secret) = 1 }),
+                 flatten([split(",", secret)]),
+                 templatestring("$${a}", { a = secret }), {}[secret], tonumber(secret), file(secret),
+                 lookup({}, secret),
                  cidrhost(secret, 1), { for s in [secret, secret] : s => 1 }, format("%d", secret), try(secret, 1)]""");
         assertThat(errors.all()).hasSize(7);
         assertThat((results + " " + errors.all()).toLowerCase(Locale.ROOT)).doesNotContain("hunter2");

@@ -67,6 +67,10 @@ final class SequenceFunctions {
                             return given.get(0).withElements(elements.subList(given.integer(1), given.integer(2)));
                         })
                         .partial());
+        addRearranging(table);
+    }
+
+    private static void addRearranging(Map<String, Builtin> table) {
         table.put(
                 "reverse",
                 Builtin.any(
@@ -107,6 +111,10 @@ final class SequenceFunctions {
         table.put("one", Builtin.any(".", SequenceFunctions::one).partial());
         table.put("alltrue", Builtin.test(".", given -> bools(given).allMatch(Value.TRUE::equals)));
         table.put("anytrue", Builtin.test(".", given -> bools(given).anyMatch(Value.TRUE::equals)));
+        addCombining(table);
+    }
+
+    private static void addCombining(Map<String, Builtin> table) {
         table.put("coalesce", Builtin.any("..*", SequenceFunctions::coalesce).raw());
         table.put(
                 "coalescelist",

@@ -59,6 +59,10 @@ final class StringFunctions {
                                                 - (given.text(0).endsWith(given.text(1))
                                                         ? given.text(1).length()
                                                         : 0))));
+        addSearchingAndJoining(table);
+    }
+
+    private static void addSearchingAndJoining(Map<String, Builtin> table) {
         table.put("startswith", Builtin.test("ss", given -> given.text(0).startsWith(given.text(1))));
         table.put("endswith", Builtin.test("ss", given -> given.text(0).endsWith(given.text(1))));
         table.put("strcontains", Builtin.test("ss", given -> given.text(0).contains(given.text(1))));

@@ -13,7 +13,8 @@ final class RandomExpressions {
             'N', "0 ; 1 ; 2 ; 3 ; -1 ; 7 ; 0.5 ; 2.25 ; 100 ; 1e3",
             'B', "true ; false",
             'L',
-                    "[] ; [\"a\"] ; [\"b\", \"a\", \"b\"] ; [3, 1, 2] ; [1, \"a\"] ; tolist([\"x\", \"\"]) ; toset([2, 10])",
+                    "[] ; [\"a\"] ; [\"b\", \"a\", \"b\"] ; [3, 1, 2] ; [1, \"a\"] ;"
+                            + " tolist([\"x\", \"\"]) ; toset([2, 10])",
             'M', "{} ; { a = 1 } ; { a = \"x\", b = \"y\" } ; tomap({ b = 2, c = 3 }) ; { a = [1], b = true }");
     private static final Map<Character, String> RULES = Map.of(
             'S', """
@@ -37,9 +38,11 @@ final class RandomExpressions {
                 coalescelist(#L, #L) ; formatlist("%v!", #L) ; setproduct(#L, #L) ; regexall("[a-z]", #S)""",
             'M', """
                 { a = #A, (#S) = #A } ; { for k, v in #M : upper(k) => v } ; { for v in #L : v => #N... } ;
-                merge(#M, #M) ; tomap(#M) ; zipmap(["a", "b"], [#A, #A]) ; (#B ? #M : #M) ; jsondecode(jsonencode(#M))""",
+                merge(#M, #M) ; tomap(#M) ; zipmap(["a", "b"], [#A, #A]) ; (#B ? #M : #M) ;
+                jsondecode(jsonencode(#M))""",
             'A', """
-                #S ; #N ; #B ; #L ; #M ; #S ; #L ; #M ; null ; (#L)[#N] ; (#M).a ; lookup(#M, #S, #A) ; element(#L, #N) ;
+                #S ; #N ; #B ; #L ; #M ; #S ; #L ; #M ; null ; (#L)[#N] ; (#M).a ; lookup(#M, #S, #A) ;
+                element(#L, #N) ;
                 try((#M).b, #A) ; one(#L) ; (#B ? #A : null)""");
 
     private final Random random;

@@ -202,7 +202,8 @@ class AlthingProviderTest {
                             "althing_user",
                             "name = \"six\"",
                             "althing_role",
-                            "name = \"six\", permissions = [{ access = \"read\", prefix = \"\" }, { access = \"write\", key = \"k\" }]",
+                            "name = \"six\", permissions = [{ access = \"read\", prefix = \"\" },"
+                                    + " { access = \"write\", key = \"k\" }]",
                             "althing_service_instance",
                             "service = \"six\", name = \"a/b\", host = \"h\", port = 1",
                             "althing_config",
