@@ -27,7 +27,8 @@ class ClientVersionsTest {
     private static final Duration LIMIT = Duration.ofMinutes(10);
     private static final AtomicInteger NAMES = new AtomicInteger();
     private static final String POM = """
-            <project><modelVersion>4.0.0</modelVersion><groupId>g</groupId><artifactId>a</artifactId><version>1</version>
+            <project><modelVersion>4.0.0</modelVersion>
+            <groupId>g</groupId><artifactId>a</artifactId><version>1</version>
             <dependencies><dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>
             </dependencies></project>
             """;

@@ -187,7 +187,7 @@ class ConsulDifferentialTest {
                         case 4 -> "PUT kv/" + key + "?release=$ID" + value;
                         case 5 -> "DELETE kv/" + key + pick(random, "", "?recurse", "?cas=1", "?cas=$INDEX");
                         case 6 ->
-                            "PUT txn [{'KV':{'Verb':'set','Key':'%s','Value':'YQ=='}},{'KV':{'Verb':'%s','Key':'r/%s'}}]"
+                            "PUT txn [{'KV':{'Verb':'set','Key':'%s'}},{'KV':{'Verb':'%s','Key':'r/%s'}}]"
                                     .formatted(
                                             key,
                                             pick(

@@ -65,17 +65,22 @@ class ConsulMigrationTest {
                         policy("app", "key_prefix 'app/' { policy = 'write' }\nkey 'app/secret' { policy = 'deny' }"),
                         policy(
                                 "public",
-                                "key 'app/1' { policy = 'read' }\nservice_prefix '' { policy = 'read', intentions = 'read' }"),
-                        "PUT acl/role {'Name':'app','Policies':[{'Name':'app'}],'ServiceIdentities':[{'ServiceName':'web'}]}",
+                                "key 'app/1' { policy = 'read' }\n"
+                                        + "service_prefix '' { policy = 'read', intentions = 'read' }"),
+                        "PUT acl/role {'Name':'app','Policies':[{'Name':'app'}],"
+                                + "'ServiceIdentities':[{'ServiceName':'web'}]}",
                         "PUT acl/token/00000000-0000-0000-0000-000000000002 {'Policies':[{'Name':'public'}]}",
                         "PUT kv/app/secret?flags=18446744073709551615 hidden",
                         "PUT kv/app/empty/",
                         "PUT kv/app/a%20b%3F%C3%A4 \u00e4\u0000",
                         "PUT kv/app/large " + "x".repeat(500_000),
                         "PUT session/create {'Name':'leader'}",
-                        "POST query {'Name':'best','Service':{'Service':'db','OnlyPassing':true,'Tags':['a']},'DNS':{'TTL':'5s'}}",
-                        "PUT catalog/register {'Node':'db1','Address':'10.0.0.1','NodeMeta':{'Value':'a'},'Service':{'Service':'db',"
-                                + "'Port':5432,'Tags':['a']},'Check':{'Name':'up','Status':'passing','ServiceID':'db'}}")
+                        "POST query {'Name':'best','Service':{'Service':'db','OnlyPassing':true,"
+                                + "'Tags':['a']},'DNS':{'TTL':'5s'}}",
+                        "PUT catalog/register {'Node':'db1','Address':'10.0.0.1',"
+                                + "'NodeMeta':{'Value':'a'},'Service':{'Service':'db',"
+                                + "'Port':5432,'Tags':['a']},"
+                                + "'Check':{'Name':'up','Status':'passing','ServiceID':'db'}}")
                 .forEach(request -> consul.ok(MANAGEMENT, request));
         IntStream.range(0, 100).forEach(i -> consul.ok(MANAGEMENT, "PUT kv/app/" + i + " v" + i));
         String gone = field(consul.ok(MANAGEMENT, policy("gone", "")), "ID");

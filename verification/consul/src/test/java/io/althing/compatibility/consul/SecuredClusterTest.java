@@ -162,7 +162,8 @@ class SecuredClusterTest {
                             .formatted(member.http(), MANAGEMENT));
             vault.send(
                     "vault",
-                    "POST consul/roles/app {'consul_policies':'issued','service_identities':'app','node_identities':'n1:dc1'}");
+                    "POST consul/roles/app {'consul_policies':'issued','service_identities':'app',"
+                            + "'node_identities':'n1:dc1'}");
             String lease = vault.ok("vault", "GET consul/creds/app");
             String secret = lease.replaceAll("(?s).*\"token\":\"([^\"]+).*", "$1");
             member.ok(secret, "PUT kv/issued/a 1");

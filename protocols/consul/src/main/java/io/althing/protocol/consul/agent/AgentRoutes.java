@@ -50,9 +50,7 @@ public final class AgentRoutes {
                         "/v1/agent/leave",
                         "a member does not leave its cluster through this API: use \"althing ctl member remove\""),
                 ApiRoute.refused(
-                        "PUT",
-                        "/v1/agent/reload",
-                        "a member reads no files with services: send this to an agent with --config-dir, or restart the member"),
+                        "PUT", "/v1/agent/reload", "only agents with --config-dir read files again: restart a member"),
                 ApiRoute.refused("PUT", "/v1/agent/token/{}", "tokens are not kept: send one with each request"),
                 ApiRoute.ofPublic("/v1/agent/connect/{*}", AgentRoutes::connect),
                 ApiRoute.ofPublic("/v1/connect/{*}", AgentRoutes::connect));

@@ -140,8 +140,7 @@ public final class AclWriter {
             throw Kind.ALREADY_EXISTS.because("Invalid Token: its AccessorID or SecretID is already in use");
         }
         // A new leader starts leases again, so requests check the time, too. The lease only cleans up.
-        long leftMillis = Math.min(
-                LEASE_MAX.toMillis(), Math.max(keys.timeMillis() + 1, token.expiresMillis()) - keys.timeMillis());
+        long leftMillis = Math.clamp(token.expiresMillis() - keys.calendarMillis(), 1, LEASE_MAX.toMillis());
         long lease = token.expiresMillis() == 0 ? 0 : keys.grantLease(Duration.ofMillis(leftMillis));
         MARKS.add(keys, Mark.BOOTSTRAPPED);
         // A user of that name may have roles that the creator of the token must not get.
