@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Measures batches of tasks with and without stealing, in turns, and prints the median times.
+/// Measures batches of tasks with and without stealing, and prints the time for each seed.
 /// The tasks wait instead of computing, so that the figure does not depend on free processors.
 final class StealingTrial {
     private StealingTrial() {}
@@ -22,12 +22,12 @@ final class StealingTrial {
 
     public static void main(String[] arguments) {
         Map<String, List<Long>> millis = new TreeMap<>();
-        for (String stealing : List.of("true", "false", "true", "false")) {
+        for (String stealing : List.of("true", "false")) {
             Programs.init(
                     "ray.run-mode", "LOCAL", "ray.head-args.0", "--num-cpus=4", "althing.tasks.stealing", stealing);
-            for (int seed = 0; seed < 8; seed++) {
+            for (int seed = 0; seed <= 5; seed++) {
                 for (boolean skewed : List.of(false, true)) {
-                    long time = batch(new Random(seed), skewed);
+                    long time = batch(new Random(seed), skewed && seed > 0);
                     if (seed > 0) {
                         millis.computeIfAbsent(
                                         (skewed ? "skewed" : "equal") + ", stealing " + stealing,
@@ -38,16 +38,15 @@ final class StealingTrial {
             }
             Ray.shutdown();
         }
-        millis.forEach((name, times) -> System.out.println(
-                name + ": " + times.stream().sorted().toList().get(times.size() / 2) + " ms"));
+        millis.forEach((name, times) -> System.out.println(name + ": " + times + " ms"));
     }
 
-    /// 400 tasks of 0.1 ms. If they are skewed, 2% of them take 50 ms.
+    /// 400 tasks that return at once. If they are skewed, 2% of them take a second.
     private static long batch(Random random, boolean skewed) {
         long startNanos = System.nanoTime();
         List<ObjectRef<Integer>> refs = new ArrayList<>();
         for (int i = 0; i < 400; i++) {
-            refs.add(Ray.task(StealingTrial::work, skewed && random.nextInt(50) == 0 ? 50_000 : 100)
+            refs.add(Ray.task(StealingTrial::work, skewed && random.nextInt(50) == 0 ? 1_000_000 : 0)
                     .remote());
         }
         Ray.get(refs);

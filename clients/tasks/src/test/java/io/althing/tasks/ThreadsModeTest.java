@@ -166,6 +166,16 @@ class ThreadsModeTest {
     }
 
     @Test
+    void aKillEndsTheCallsOfAnActorThatIsStillStarting() {
+        ActorHandle<Counter> counter =
+                Ray.actor(Counter::new, 0).setMaxRestarts(1).remote();
+        ObjectRef<Boolean> endless = counter.task(Counter::awaitGate).remote();
+        counter.kill(false);
+        assertThatThrownBy(endless::get).isInstanceOf(RayActorException.class);
+        assertThat(counter.task(Counter::add, 1).remote().get()).isEqualTo(1);
+    }
+
+    @Test
     void anActorThatExitsOrFailsToConstructDoesNotRestart() {
         ActorHandle<Counter> counter = Ray.actor(Counter::new, 0)
                 .setMaxRestarts(-1)

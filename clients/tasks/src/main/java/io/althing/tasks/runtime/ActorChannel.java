@@ -24,6 +24,7 @@ final class ActorChannel implements Route {
     private final Set<PendingCall> sent = new LinkedHashSet<>();
     private String address = "";
     private long killedIncarnation;
+    private boolean killedWithSent;
     private boolean broken;
     private long brokenNanos;
     private long firstBrokenNanos;
@@ -45,9 +46,20 @@ final class ActorChannel implements Route {
         pump();
     }
 
-    /// Keeps further calls for a later incarnation.
+    /// Ends the calls that were made for an incarnation, even if it had not started, and keeps further
+    /// ones for the next.
     void killed(long incarnation) {
         killedIncarnation = incarnation;
+        killedWithSent = !sent.isEmpty();
+        Set<PendingCall> ended = new LinkedHashSet<>(queue);
+        ended.removeIf(PendingCall::takeRetry);
+        queue.removeAll(ended);
+        ended.forEach(call -> fail(call, "was killed before it had received the call."));
+    }
+
+    /// Sends calls to the current incarnation again.
+    void survived() {
+        killedIncarnation = 0;
     }
 
     @Override
@@ -82,13 +94,14 @@ final class ActorChannel implements Route {
         sent.clear();
         for (int i = unanswered.size() - 1; i >= 0; i--) {
             PendingCall call = unanswered.get(i);
-            if (loss == Endpoint.Loss.UNREACHED || call.takeRetry()) {
+            if ((loss == Endpoint.Loss.UNREACHED && !killedWithSent) || call.takeRetry()) {
                 call.worker = "";
                 queue.addFirst(call);
             } else {
                 failed.add(call);
             }
         }
+        killedWithSent = false;
         failed.forEach(call -> fail(
                 call,
                 "died or became unreachable in the worker " + peer + " before it had answered. "

@@ -151,12 +151,15 @@ final class Actors implements ParallelActorContext {
         for (ControlView.Node node : view.nodes()) {
             // Only the node knows when the process has ended, so only it may cause a restart.
             if (actor != null && !noRestart && actor.node().equals(node.id())) {
-                if (core.ask(node.address(), new Note.Restart(handle.id, actor.incarnation()))
-                        instanceof Note.Refused refused) {
-                    throw new RayException("The actor could not be killed: " + refused.reason() + ".");
-                }
                 synchronized (core.endpoint) {
                     core.calls.channel(handle.id).killed(actor.incarnation());
+                }
+                if (core.ask(node.address(), new Note.Restart(handle.id, actor.incarnation()))
+                        instanceof Note.Refused refused) {
+                    synchronized (core.endpoint) {
+                        core.calls.channel(handle.id).survived();
+                    }
+                    throw new RayException("The actor could not be killed: " + refused.reason() + ".");
                 }
             }
         }
