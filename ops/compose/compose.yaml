@@ -27,6 +27,7 @@ x-settings: &settings
   ALTHING_SEATA_LISTEN_URLS: ${SEATA_PORT:+${SEATA_TRANSPORT:-tcp}://0.0.0.0:8091}
   ALTHING_REDIS_LISTEN_URLS: ${REDIS_PORT:+${REDIS_TRANSPORT:-tcp}://0.0.0.0:6379}
   ALTHING_ROCKETMQ_LISTEN_URLS: ${ROCKETMQ_PORT:+${ROCKETMQ_TRANSPORT:-tcp}://0.0.0.0:8081}
+  ALTHING_ROCKETMQ_CLASSIC_LISTEN_URLS: ${ROCKETMQ_PORT:+${ROCKETMQ_TRANSPORT:-tcp}://0.0.0.0:9876}
   # Apollo's clients, and those of Redis' Sentinels, ask one member for the addresses of all.
   ALTHING_APOLLO_SERVICE_ADDRESSES: "${APOLLO_PORT:+${ADVERTISED_HOST:+m1=${ADVERTISED_HOST}:${APOLLO_PORT},\
     m2=${ADVERTISED_HOST}:1${APOLLO_PORT},m3=${ADVERTISED_HOST}:2${APOLLO_PORT}}}"
@@ -75,6 +76,7 @@ services:
       ALTHING_NAME: m1
       ALTHING_INITIAL_ADVERTISE_PEER_URLS: http${TLS_DIR:+s}://m1:2380
       ALTHING_ADVERTISE_CLIENT_URLS: http${TLS_DIR:+s}://${ADVERTISED_HOST:-m1}:2379
+      ALTHING_ROCKETMQ_BROKER_ADDRESS: ${ROCKETMQ_PORT:+${ADVERTISED_HOST:+${ADVERTISED_HOST}:${ROCKETMQ_CLASSIC_PORT:-9876}}}
     volumes: ["m1:/var/lib/althing", "${BACKUP_DIR:-backups}:/var/backups/althing", "${TLS_DIR:-no-tls}:/tls/client:ro"]
     ports:
       - ${BIND_ADDRESS:-127.0.0.1}:2379:2379
@@ -89,6 +91,7 @@ services:
       - ${BIND_ADDRESS:-127.0.0.1}:${SEATA_PORT:-}:8091
       - ${BIND_ADDRESS:-127.0.0.1}:${REDIS_PORT:-}:6379
       - ${BIND_ADDRESS:-127.0.0.1}:${ROCKETMQ_PORT:-}:8081
+      - ${BIND_ADDRESS:-127.0.0.1}:${ROCKETMQ_PORT:+${ROCKETMQ_CLASSIC_PORT:-9876}}:9876
   m2:
     <<: *member
     environment:
@@ -96,6 +99,7 @@ services:
       ALTHING_NAME: m2
       ALTHING_INITIAL_ADVERTISE_PEER_URLS: http${TLS_DIR:+s}://m2:2380
       ALTHING_ADVERTISE_CLIENT_URLS: http${TLS_DIR:+s}://${ADVERTISED_HOST:-m2}:${ADVERTISED_HOST:+2}2379
+      ALTHING_ROCKETMQ_BROKER_ADDRESS: ${ROCKETMQ_PORT:+${ADVERTISED_HOST:+${ADVERTISED_HOST}:1${ROCKETMQ_CLASSIC_PORT:-9876}}}
     volumes: ["m2:/var/lib/althing", "${BACKUP_DIR:-backups}:/var/backups/althing", "${TLS_DIR:-no-tls}:/tls/client:ro"]
     ports:
       - ${BIND_ADDRESS:-127.0.0.1}:22379:2379
@@ -110,6 +114,7 @@ services:
       - ${BIND_ADDRESS:-127.0.0.1}:${SEATA_PORT:+1${SEATA_PORT}}:8091
       - ${BIND_ADDRESS:-127.0.0.1}:${REDIS_PORT:+1${REDIS_PORT}}:6379
       - ${BIND_ADDRESS:-127.0.0.1}:${ROCKETMQ_PORT:+1${ROCKETMQ_PORT}}:8081
+      - ${BIND_ADDRESS:-127.0.0.1}:${ROCKETMQ_PORT:+1${ROCKETMQ_CLASSIC_PORT:-9876}}:9876
   m3:
     <<: *member
     environment:
@@ -117,6 +122,7 @@ services:
       ALTHING_NAME: m3
       ALTHING_INITIAL_ADVERTISE_PEER_URLS: http${TLS_DIR:+s}://m3:2380
       ALTHING_ADVERTISE_CLIENT_URLS: http${TLS_DIR:+s}://${ADVERTISED_HOST:-m3}:${ADVERTISED_HOST:+3}2379
+      ALTHING_ROCKETMQ_BROKER_ADDRESS: ${ROCKETMQ_PORT:+${ADVERTISED_HOST:+${ADVERTISED_HOST}:2${ROCKETMQ_CLASSIC_PORT:-9876}}}
     volumes: ["m3:/var/lib/althing", "${BACKUP_DIR:-backups}:/var/backups/althing", "${TLS_DIR:-no-tls}:/tls/client:ro"]
     ports:
       - ${BIND_ADDRESS:-127.0.0.1}:32379:2379
@@ -131,6 +137,7 @@ services:
       - ${BIND_ADDRESS:-127.0.0.1}:${SEATA_PORT:+2${SEATA_PORT}}:8091
       - ${BIND_ADDRESS:-127.0.0.1}:${REDIS_PORT:+2${REDIS_PORT}}:6379
       - ${BIND_ADDRESS:-127.0.0.1}:${ROCKETMQ_PORT:+2${ROCKETMQ_PORT}}:8081
+      - ${BIND_ADDRESS:-127.0.0.1}:${ROCKETMQ_PORT:+2${ROCKETMQ_CLASSIC_PORT:-9876}}:9876
 
 volumes:
   m1:

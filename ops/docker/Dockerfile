@@ -25,7 +25,7 @@ VOLUME /var/lib/althing
 # Clients of etcd and the native API; other members.
 EXPOSE 2379 2380
 # ZooKeeper, Consul, DNS, Nacos, Apollo, Seata, Redis and RocketMQ, if --protocols and their addresses are given.
-EXPOSE 2181 8500 8600 8600/udp 8848 9848 8080 8091 6379 8081
+EXPOSE 2181 8500 8600 8600/udp 8848 9848 8080 8091 6379 8081 9876
 # Kubernetes' API.
 EXPOSE 6443
 STOPSIGNAL SIGTERM

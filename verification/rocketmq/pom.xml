@@ -8,8 +8,13 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <!-- The client that is made for RocketMQ 5, run against Althing. -->
+  <!-- The gRPC client and the classic clients of RocketMQ, run against Althing. -->
   <artifactId>althing-rocketmq-compatibility</artifactId>
+
+  <properties>
+    <classic-client.version>5.5.1</classic-client.version>
+    <old-client.version>4.5.2</old-client.version>
+  </properties>
 
   <dependencies>
     <!-- The first one: it contains the libraries that it uses, and RocketMQ's messages made for these. -->
@@ -30,5 +35,119 @@
       <artifactId>althing-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- mqadmin and the classic client, without the libraries that only a broker needs or that the server has. -->
+    <dependency>
+      <groupId>org.apache.rocketmq</groupId>
+      <artifactId>rocketmq-tools</artifactId>
+      <version>${classic-client.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.grpc</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.squareup.okhttp3</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.squareup.okio</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.apache.tomcat</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.opentelemetry</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>org.apache.rocketmq</groupId>
+          <artifactId>rocketmq-proto</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>old-client</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/old-client</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.rocketmq</groupId>
+                  <artifactId>rocketmq-client</artifactId>
+                  <version>${old-client.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.rocketmq</groupId>
+                  <artifactId>rocketmq-common</artifactId>
+                  <version>${old-client.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.rocketmq</groupId>
+                  <artifactId>rocketmq-remoting</artifactId>
+                  <version>${old-client.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.rocketmq</groupId>
+                  <artifactId>rocketmq-logging</artifactId>
+                  <version>${old-client.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.rocketmq</groupId>
+                  <artifactId>rocketmq-acl</artifactId>
+                  <version>${old-client.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.alibaba</groupId>
+                  <artifactId>fastjson</artifactId>
+                  <version>1.2.83</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.netty</groupId>
+                  <artifactId>netty-all</artifactId>
+                  <version>4.0.42.Final</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -54,7 +54,8 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
   (dict "of" "kubernetes" "name" "kubernetes" "port" 6443 "flag" "kubernetes-listen-urls")
   (dict "of" "seata" "name" "seata" "port" 8091 "flag" "seata-listen-urls")
   (dict "of" "redis" "name" "redis" "port" 6379 "flag" "redis-listen-urls")
-  (dict "of" "rocketmq" "name" "rocketmq" "port" 8081 "flag" "rocketmq-listen-urls") }}
+  (dict "of" "rocketmq" "name" "rocketmq" "port" 8081 "flag" "rocketmq-listen-urls")
+  (dict "of" "rocketmq" "name" "namesrv" "port" 9876 "flag" "rocketmq-classic-listen-urls") }}
 {{- $all := list }}
 {{- range $known }}
 {{- $values := get $.Values.protocols .of | default dict }}
@@ -108,5 +109,6 @@ REDIS_SENTINEL_NODES: {{ include "althing.forEachMember" (list . (printf "%s:637
 {{- end }}
 {{- if $protocols.rocketmq.enabled }}
 ROCKETMQ_ENDPOINTS: {{ $any }}:8081
+NAMESRV_ADDR: {{ include "althing.forEachMember" (list . (printf "%s:9876" $member) ";") }}
 {{- end }}
 {{- end }}

@@ -65,7 +65,8 @@ class TlsDetectionTest {
     @Test
     @Timeout(60)
     void theCertificateForRocketMqExistsBeforeTheFirstClient() throws Exception {
-        List<String> flags = List.of("--protocols=rocketmq", "--rocketmq-listen-urls=tcp://127.0.0.1:0");
+        List<String> flags = List.of(
+                "--protocols=rocketmq", "--rocketmq-listen-urls=tcp://127.0.0.1:0", "--rocketmq-classic-listen-urls=");
         try (AlthingServer _ = TlsTestServer.start(directory, "http", flags)) {
             while (!Files.exists(directory.resolve("data/fixtures/client/cert.pem"))) {
                 LockSupport.parkNanos(1_000_000);

@@ -87,7 +87,7 @@ class AccessMatrixTest {
     void start() throws IOException {
         cluster = new SecuredCluster();
         grpc = new GrpcWire(cluster, cluster.clientPort());
-        rocketMq = new GrpcWire(cluster, cluster.port("rocketmq"));
+        rocketMq = new GrpcWire(cluster, cluster.grpcPort("rocketmq"));
         nacos = new NacosWire(cluster);
         zooKeeper = new ZooKeeperWire(cluster.port("zookeeper"));
         routes = cluster.members.server(0).routes();
@@ -259,7 +259,7 @@ class AccessMatrixTest {
             return new HttpWire(cluster, hasOwnPort ? cluster.port(protocol) : cluster.clientPort());
         }
         return switch (protocol) {
-            case "rocketmq" -> rocketMq;
+            case "rocketmq" -> request.startsWith("classic ") ? new ClassicWire(cluster) : rocketMq;
             case "nacos" -> nacos;
             case "seata" -> new SeataWire(cluster.port("seata"));
             case "redis" -> new RedisWire(cluster.port("redis"));

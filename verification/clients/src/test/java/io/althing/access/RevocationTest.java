@@ -141,7 +141,7 @@ class RevocationTest {
     @Test
     @Order(3)
     void streamsAndSessionsEndWithTheirUser() throws Exception {
-        try (var rocketMq = new GrpcWire(cluster, cluster.port("rocketmq"));
+        try (var rocketMq = new GrpcWire(cluster, cluster.grpcPort("rocketmq"));
                 var nacos = new NacosWire(cluster);
                 var zooKeeper = new ZooKeeperWire(cluster.port("zookeeper"))) {
             String lease = send("Lease/LeaseGrant {TTL:600}", OTHER_TEAM).replaceFirst(".*\"ID\":(\"\\d+\").*", "$1");

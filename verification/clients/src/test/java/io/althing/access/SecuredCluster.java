@@ -70,6 +70,7 @@ final class SecuredCluster implements AutoCloseable {
                 // Their writes would look like those of a refused request.
                 "--kubernetes-controllers=none",
                 "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + nacosGrpcPort,
+                "--rocketmq-classic-listen-urls=tcp://127.0.0.1:0",
                 "--dns-listen-udp=udp://127.0.0.1:0",
                 "--dns-listen-tcp=tcp://127.0.0.1:" + dnsPort);
         members = TestCluster.start(1, Stream.concat(ports, flags).toArray(String[]::new));
@@ -105,6 +106,10 @@ final class SecuredCluster implements AutoCloseable {
 
     int port(String protocol) {
         return members.protocolPort(0, protocol);
+    }
+
+    int grpcPort(String protocol) {
+        return members.server(0).protocolAddresses(protocol).getLast().getPort();
     }
 
     int clientPort() {

@@ -26,7 +26,10 @@ import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingOperation.TakeCheck;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.MessagingResponse;
+import io.althing.feature.messaging.state.OffsetOperation;
+import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
@@ -58,6 +61,28 @@ record MessagingScenario(Recording log) {
         write(new Prepare("committed", TOPIC, messages("committed").getFirst(), LONG_MILLIS));
         write(new EndPrepared("committed", true));
         write(new RunDue());
+        readByOffset();
+    }
+
+    private void readByOffset() {
+        String topic = "classic";
+        String group = "by-offset";
+        var message = messages("chosen").getFirst();
+        var member = new GroupMember("10.0.0.7:4711", "JAVA", 401, true, Recording.LABELS);
+        long lease = log.grantLease();
+        write(new SaveTopic(Topic.of(topic, TopicType.ANY, 2), true));
+        write(new Publish(topic, List.of(message), "", 0, 0).inQueue(1));
+        write(new OffsetOperation.JoinGroup(group, "stays", member, lease));
+        write(new OffsetOperation.JoinGroup(group, "leaves", member, lease));
+        write(new OffsetOperation.LeaveGroup(group, "leaves", lease));
+        write(new OffsetOperation.LockQueues(group, "stays", List.of(new QueueKey(topic, 0)), false));
+        write(new OffsetOperation.LockQueues(group, "stays", List.of(new QueueKey(topic, 0)), true));
+        write(new OffsetOperation.LockQueues(group, "stays", List.of(new QueueKey(topic, 1)), false));
+        write(new OffsetOperation.CommitOffset(group, topic, 1, 1));
+        write(new SeekOffset(topic, group, 1, 1));
+        write(new OffsetOperation.SendBack(group, topic, message, 1, LONG_MILLIS));
+        write(new OffsetOperation.SendBack(group, topic, message, 17, -1));
+        write(new ReplayDeadLetters(topic, group, 0, 1));
     }
 
     private void consume() {

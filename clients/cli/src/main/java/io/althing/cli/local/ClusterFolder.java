@@ -116,6 +116,17 @@ public record ClusterFolder(Path path) {
         settings.put("endpoints", String.join(",", endpoints()));
         settings.put("console", members().getFirst().consoleUrl());
         servedAddresses().forEach((label, addresses) -> settings.put(label, LocalProtocol.setting(label, addresses)));
+        List<String> nameServers = new ArrayList<>();
+        for (LocalMember member : members()) {
+            if (member.servedAddresses().containsKey(LocalProtocol.ROCKETMQ.label())) {
+                nameServers.add(LocalMember.HOST + ":"
+                        + LocalProtocol.ROCKETMQ.ports(member).getLast());
+            }
+        }
+        settings.computeIfPresent(
+                LocalProtocol.ROCKETMQ.label(),
+                (_, endpoints) -> "namesrvAddr=%s%n%13sor gRPC %s"
+                        .formatted(LocalProtocol.ROCKETMQ.join(nameServers), "", endpoints));
         return settings.entrySet().stream()
                 .map(each -> "  %-10s %s".formatted(each.getKey(), each.getValue()))
                 .toList();

@@ -15,7 +15,7 @@ public enum LocalProtocol {
     KUBERNETES("ctl kubeconfig: ", "https://", " or ", 6443),
     SEATA("grouplist=", "", ";", 8091),
     REDIS("redis-cli -u ", "redis://", " or ", 6379),
-    ROCKETMQ("endpoints ", "", ";", 8081);
+    ROCKETMQ("endpoints ", "", ";", 8081, 9876);
 
     private final String setting;
     private final String scheme;

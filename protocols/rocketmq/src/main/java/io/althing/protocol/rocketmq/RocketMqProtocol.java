@@ -5,10 +5,12 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.endpoint.GrpcEndpoint;
 import io.althing.platform.endpoint.HttpRoute;
+import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.grpc.CatchUpInterceptor;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.rocketmq.classic.ClassicBroker;
 import io.althing.protocol.rocketmq.client.AccessKeyPage;
 import io.althing.protocol.rocketmq.client.ClientSessions;
 import io.althing.protocol.rocketmq.client.RocketMqAuthenticator;
@@ -25,13 +27,14 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// Serves clients of RocketMQ 5.
+/// Serves the gRPC clients of RocketMQ 5, and the classic ones.
 final class RocketMqProtocol implements Protocol {
     private static final long CHECKS_MILLIS = 1_000;
 
@@ -39,10 +42,11 @@ final class RocketMqProtocol implements Protocol {
     private final ClientSessions sessions;
     private final RocketMqService service;
     private final ServerServiceDefinition definition;
+    private final ClassicBroker classic;
     private final AccessKeyPage accessKeys;
     private final ScheduledFuture<?> checks;
 
-    RocketMqProtocol(ProtocolContext context, boolean createsTopics) {
+    RocketMqProtocol(ProtocolContext context, boolean createsTopics, String brokerAddress) {
         InstantSource clock = context.member().clusterClock();
         var access = MessagingAccess.of(context);
         var settings = new ServerSettings(access);
@@ -68,7 +72,10 @@ final class RocketMqProtocol implements Protocol {
                 .onChange(() -> sessions.endUnless(
                         caller -> context.authentication("rocketmq").admits(RocketMqAuthenticator.ACCESS, caller)));
         this.accessKeys = new AccessKeyPage(context);
-        access.producers().findIn(sessions::producers);
+        this.classic = new ClassicBroker(context, createsTopics, brokerAddress);
+        access.producers()
+                .findIn(() -> Stream.concat(sessions.producers().stream(), classic.producers())
+                        .toList());
         this.checks = context.timers()
                 .scheduleWithFixedDelay(sessions::endSilent, CHECKS_MILLIS, CHECKS_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -80,27 +87,35 @@ final class RocketMqProtocol implements Protocol {
     }
 
     @Override
+    public List<TcpEndpoint> tcpEndpoints() {
+        return List.of(new TcpEndpoint(RocketMqProtocolModule.CLASSIC_LISTEN_URLS, classic::handlers, true));
+    }
+
+    @Override
     public List<HttpRoute> httpRoutes() {
         return List.of(accessKeys.route());
     }
 
     @Override
     public Map<String, RouteAccess> requestAccess() {
-        return definition.getServiceDescriptor().getMethods().stream()
-                .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, _ -> RocketMqAuthenticator.ACCESS));
+        var all = new HashMap<>(ClassicBroker.requestAccess());
+        for (MethodDescriptor<?, ?> method : definition.getServiceDescriptor().getMethods()) {
+            all.put(method.getFullMethodName(), RocketMqAuthenticator.ACCESS);
+        }
+        return all;
     }
 
     @Override
     public long errorsInResponses() {
-        return failures.count();
+        return failures.count() + classic.errors();
     }
 
     @Override
     public void writeMetrics(PrometheusText out) {
         out.counter("althing_rocketmq_requests_total", "Requests of RocketMQ's clients, with heartbeats.")
-                .sample(service.requests());
+                .sample(service.requests() + classic.requests());
         out.gauge("althing_rocketmq_clients", "RocketMQ's producers and consumers that are connected here.")
-                .sample(sessions.count());
+                .sample(sessions.count() + classic.clients());
     }
 
     @Override

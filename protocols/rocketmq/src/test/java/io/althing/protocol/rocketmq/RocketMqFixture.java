@@ -46,7 +46,7 @@ final class RocketMqFixture implements AutoCloseable {
     private final ManagedChannel channel;
 
     RocketMqFixture(boolean createsTopics) throws Exception {
-        protocol = new RocketMqProtocol(context, createsTopics);
+        protocol = new RocketMqProtocol(context, createsTopics, "");
         context.controllers().start("messaging", new MessagingFeature().controllers());
         String name = UUID.randomUUID().toString();
         var builder = InProcessServerBuilder.forName(name).directExecutor();

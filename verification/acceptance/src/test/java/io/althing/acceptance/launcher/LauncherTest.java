@@ -134,6 +134,7 @@ class LauncherTest {
                         "apollo.meta=http://127.0.0.1:8080,http://127.0.0.1:18080,http://127.0.0.1:28080\n",
                         "https://127.0.0.1:6443 or https://127.0.0.1:16443 or https://127.0.0.1:26443\n",
                         "grouplist=127.0.0.1:8091;127.0.0.1:18091;127.0.0.1:28091\n",
+                        "namesrvAddr=127.0.0.1:9876;127.0.0.1:19876;127.0.0.1:29876\n",
                         "endpoints 127.0.0.1:8081;127.0.0.1:18081;127.0.0.1:28081\n");
         ProcessCluster.await(
                 "Apollo's clients learn of all members",
@@ -144,7 +145,7 @@ class LauncherTest {
                 .isZero();
         assertThat(launcher("ctl", "put", "without", "endpoints").out()).startsWith("written at revision");
         assertThat(launcher("ctl", "snapshot", "save", "any.db").out()).startsWith("saved any.db");
-        for (int port : List.of(2181, 8500, 8600, 8080, 8848, 9848, 6443, 8091, 6379, 8081)) {
+        for (int port : List.of(2181, 8500, 8600, 8080, 8848, 9848, 6443, 8091, 6379, 8081, 9876)) {
             new Socket("127.0.0.1", 10_000 + port).close();
             new Socket("127.0.0.1", 20_000 + port).close();
         }

@@ -6,11 +6,20 @@ import static io.althing.fuzz.ports.Wire.sized;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import io.althing.protocol.rocketmq.remoting.RemotingCodec;
+import io.althing.protocol.rocketmq.remoting.RemotingFrame;
+import io.althing.protocol.rocketmq.remoting.RemotingJson;
+import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import io.althing.protocol.rocketmq.remoting.RemotingResult;
 import io.althing.protocol.seata.wire.Frame;
 import io.althing.protocol.seata.wire.ManagerRegistration;
 import io.althing.protocol.zookeeper.wire.OpCode;
+import io.althing.store.data.Bytes;
 import io.althing.testkit.redis.RespClient;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -18,18 +27,24 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.core.protocol.MessageType;
 import org.apache.seata.core.protocol.RegisterRMRequest;
 import org.apache.seata.serializer.seata.MessageCodecFactory;
 import org.xbill.DNS.Type;
 
-/// Requests of ZooKeeper, Seata, Redis and DNS. Their handshakes and frames are valid.
+/// Requests of ZooKeeper, Seata, Redis, DNS and classic RocketMQ. Their handshakes and frames are valid.
 record BinaryRequests(FuzzedMember member, Values values) {
     private static final byte[] ZOOKEEPER_SESSION = sized(0, 0L, 4_000, 0L, sized(new byte[16]), (byte) 0);
     private static final int XID = 7;
@@ -117,6 +132,48 @@ record BinaryRequests(FuzzedMember member, Values values) {
             }
             return Reply.of(!reply.startsWith("-"), reply.matches("(?s)-NO(AUTH|PERM).*"), reply);
         });
+    }
+
+    /// @param example such as `classic SEND FIELDS BODY`, with the fields in JSON
+    Request ofClassicRocketMq(String example, boolean isDamaged, boolean logsIn) throws GeneralSecurityException {
+        String[] words = (example + " ").split(" ", 4);
+        JsonObject given = RemotingJson.read(bytes(words[2]));
+        var fields = new TreeMap<String, String>();
+        given.keySet().forEach(name -> fields.put(name, RemotingJson.text(given, name)));
+        byte[] body = bytes(words[3].strip());
+        if (isDamaged && body.length > 0 && (fields.isEmpty() || values.oneIn(3))) {
+            body = values.changeText(words[3].strip());
+        } else if (isDamaged) {
+            var names = Stream.concat(fields.keySet().stream(), Stream.of("sysFlag"))
+                    .toList();
+            fields.put(
+                    names.get(values.random().nextInt(names.size())),
+                    values.oneIn(2) ? Long.toString(values.number()) : values.text());
+        }
+        if (logsIn) {
+            fields.put("AccessKey", FuzzedMember.USER);
+            var mac = Mac.getInstance("HmacSHA1");
+            mac.init(new SecretKeySpec(bytes(member.rocketMqSecret()), "HmacSHA1"));
+            mac.update(String.join("", fields.values()).getBytes(StandardCharsets.UTF_8));
+            fields.put("Signature", Base64.getEncoder().encodeToString(mac.doFinal(body)));
+        }
+        int code = RemotingRequest.valueOf(words[1]).code;
+        var frame = new RemotingFrame(code, "GO", 0, XID, 0, "", fields, Bytes.wrap(body), values.oneIn(2));
+        byte[] valid = ByteBufUtil.getBytes(RemotingCodec.encode(frame));
+        byte[] all = isDamaged && values.oneIn(8) ? Mutations.of(values.random(), valid) : valid;
+        var port = member.port("rocketmq-classic-listen-urls");
+        return Request.overTcp("rocketmq classic", port, describe(example, all), all, BinaryRequests::readClassic);
+    }
+
+    private static Reply readClassic(Socket socket) throws IOException {
+        var in = new DataInputStream(socket.getInputStream());
+        var decoder = new EmbeddedChannel(new RemotingCodec());
+        RemotingFrame frame;
+        do {
+            decoder.writeInbound(Unpooled.wrappedBuffer(sized(in.readNBytes(in.readInt()))));
+            frame = decoder.readInbound();
+        } while (frame == null || !frame.isResponse());
+        return Reply.of(frame.code() == 0, frame.code() == RemotingResult.FORBIDDEN.code, frame.remark());
     }
 
     /// @param example such as `GLOBAL_BEGIN JSON`

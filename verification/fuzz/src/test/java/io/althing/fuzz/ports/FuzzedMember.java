@@ -65,6 +65,7 @@ final class FuzzedMember implements AutoCloseable {
     private String token = "";
     private String userToken = "";
     private Map<String, String> rocketMqSignature = Map.of();
+    private String rocketMqSecret = "none";
 
     FuzzedMember(Path folder) throws Exception {
         log = Files.createDirectories(folder).resolve("log");
@@ -191,6 +192,10 @@ final class FuzzedMember implements AutoCloseable {
         return userToken;
     }
 
+    String rocketMqSecret() {
+        return rocketMqSecret;
+    }
+
     /// Returns the headers with which the user calls RocketMQ's methods.
     Map<String, String> rocketMqSignature() {
         return rocketMqSignature;
@@ -227,8 +232,8 @@ final class FuzzedMember implements AutoCloseable {
             userToken = logIn(USER);
             String now = ZonedDateTime.now(ZoneOffset.UTC).format(DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'"));
             var mac = Mac.getInstance("HmacSHA1");
-            mac.init(new SecretKeySpec(
-                    Wire.bytes(call("/rocketmq/access-keys/" + USER, null).strip()), "HmacSHA1"));
+            rocketMqSecret = call("/rocketmq/access-keys/" + USER, null).strip();
+            mac.init(new SecretKeySpec(Wire.bytes(rocketMqSecret), "HmacSHA1"));
             String signature = HexFormat.of().formatHex(mac.doFinal(Wire.bytes(now)));
             rocketMqSignature = Map.of(
                     "x-mq-date-time",

@@ -23,6 +23,7 @@ final class Reach {
             Map.entry("nacos http", 5),
             Map.entry("nacos grpc", 10),
             Map.entry("rocketmq", 6),
+            Map.entry("rocketmq classic", 6),
             Map.entry("seata", 6),
             Map.entry("redis", 10),
             Map.entry("zookeeper", 15),

@@ -127,6 +127,9 @@ final class Traffic implements Closeable {
             return new HttpRequests(member, values).of(example.protocol(), text, isDamaged, token);
         }
         var binary = new BinaryRequests(member, values);
+        if (text.startsWith("classic ")) {
+            return binary.ofClassicRocketMq(text, isDamaged, !token.isEmpty());
+        }
         return switch (example.protocol()) {
             case "zookeeper" -> binary.ofZooKeeper(text, isDamaged, !token.isEmpty());
             case "seata" -> binary.ofSeata(text, isDamaged);

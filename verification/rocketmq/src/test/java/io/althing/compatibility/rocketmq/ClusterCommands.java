@@ -30,18 +30,26 @@ public final class ClusterCommands implements UnaryOperator<String> {
     /// The member that has the protocol off, if any.
     private int withoutProtocol = -1;
 
-    private final TestCluster cluster = TestCluster.start(
-            3,
-            member -> member == withoutProtocol
-                    ? List.of()
-                    : List.of("--protocols=rocketmq", "--rocketmq-listen-urls=tcp://127.0.0.1:0"));
+    private final TestCluster cluster;
+
+    public ClusterCommands(boolean createsTopics) {
+        var flags = List.of(
+                "--protocols=rocketmq",
+                "--bcrypt-cost=4",
+                "--rocketmq-create-topics=" + createsTopics,
+                "--rocketmq-listen-urls=tcp://127.0.0.1:0",
+                "--rocketmq-classic-listen-urls=tcp://127.0.0.1:0");
+        cluster = TestCluster.start(3, member -> member == withoutProtocol ? List.of() : flags);
+    }
 
     @Override
     public String apply(String command) {
         String[] words = command.split(" ");
         try {
             return switch (words[0]) {
-                case "endpoints" -> endpoints();
+                case "endpoints" -> endpoints(1);
+                case "name-servers" -> endpoints(0);
+                case "client-url" -> cluster.endpoint(cluster.leader()).toString();
                 case "create-topic" -> {
                     var topic = new Topic(
                             words[1],
@@ -108,13 +116,19 @@ public final class ClusterCommands implements UnaryOperator<String> {
     }
 
     /// The leader first.
-    private String endpoints() {
+    ///
+    /// @param port 0 for that of classic clients, 1 for gRPC
+    private String endpoints(int port) {
         int leader = cluster.leader();
         return IntStream.range(0, cluster.size())
                 .filter(member -> cluster.isRunning(member) && member != withoutProtocol)
                 .boxed()
                 .sorted((one, other) -> Boolean.compare(other == leader, one == leader))
-                .map(member -> "127.0.0.1:" + cluster.protocolPort(member, "rocketmq"))
+                .map(member -> "127.0.0.1:"
+                        + cluster.server(member)
+                                .protocolAddresses("rocketmq")
+                                .get(port)
+                                .getPort())
                 .collect(Collectors.joining(";"));
     }
 

@@ -25,6 +25,12 @@ final class RocketMqCluster implements AutoCloseable {
         // Otherwise the client would write to the home directory.
         System.setProperty("rocketmq.log.root", Path.of("target", "client-logs").toString());
         System.setProperty("rocketmq.log.level", System.getProperty("client.log.level", "off"));
+        System.setProperty(
+                "rocketmq.client.logRoot", Path.of("target", "client-logs").toString());
+        System.setProperty("rocketmq.client.logLevel", "ERROR");
+        System.setProperty(
+                "rocketmq.client.localOffsetStoreDir",
+                Path.of("target", "client-offsets").toString());
         PROVIDER = ClientServiceProvider.loadService();
     }
 
@@ -32,6 +38,10 @@ final class RocketMqCluster implements AutoCloseable {
     private final UnaryOperator<String> commands;
 
     RocketMqCluster() throws Exception {
+        this(false);
+    }
+
+    RocketMqCluster(boolean createsTopics) throws Exception {
         loader = new URLClassLoader(classPath(), ClassLoader.getPlatformClassLoader());
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
@@ -39,8 +49,8 @@ final class RocketMqCluster implements AutoCloseable {
         try {
             @SuppressWarnings("unchecked") // a class of the JDK
             var loaded = (UnaryOperator<String>) loader.loadClass(ClusterCommands.class.getName())
-                    .getDeclaredConstructor()
-                    .newInstance();
+                    .getDeclaredConstructor(boolean.class)
+                    .newInstance(createsTopics);
             commands = loaded;
         } finally {
             thread.setContextClassLoader(before);
@@ -60,6 +70,16 @@ final class RocketMqCluster implements AutoCloseable {
     /// The addresses of all running members.
     String endpoints() {
         return commands.apply("endpoints");
+    }
+
+    /// The same for classic clients, the leader first.
+    String nameServers() {
+        return commands.apply("name-servers");
+    }
+
+    /// Where the leader serves the native API.
+    String clientUrl() {
+        return commands.apply("client-url");
     }
 
     /// With the addresses of all running members, and time for busy machines.

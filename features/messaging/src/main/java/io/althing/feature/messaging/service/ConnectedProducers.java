@@ -6,6 +6,9 @@ import java.util.function.Supplier;
 
 /// The producers that are connected to one member, and that [SenderChecks] can ask. Any thread.
 public final class ConnectedProducers {
+    /// Begins the id that all producers of a group have. Only they are asked about the messages of one of them.
+    public static final String GROUP = "producer-group:";
+
     /// A client that can be asked about prepared messages. No method may block.
     public interface Producer {
         String clientId();

@@ -82,10 +82,14 @@ public final class SenderChecks implements Controller {
     /// Returns the client that this member may ask now; null if there is none.
     private @Nullable Producer choose(List<Producer> producers, PreparedMessage prepared) {
         String topic = prepared.topic();
-        for (Producer each : producers) {
-            if (each.clientId().equals(prepared.sender()) && each.maySend(topic)) {
-                return each;
-            }
+        var senders = producers.stream()
+                .filter(each -> each.clientId().equals(prepared.sender()) && each.maySend(topic))
+                .toList();
+        if (!senders.isEmpty()) {
+            return senders.get(prepared.checks() % senders.size());
+        }
+        if (prepared.sender().startsWith(ConnectedProducers.GROUP)) {
+            return null;
         }
         // An outage does not count: after it, many checks are overdue although their senders are alive.
         if (lastReadMillis - Math.max(prepared.checkMillis(), readingSinceMillis) < SENDER_MILLIS) {

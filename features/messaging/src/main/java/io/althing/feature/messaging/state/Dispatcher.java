@@ -155,10 +155,14 @@ final class Dispatcher {
     }
 
     /// Lets the group continue at an offset of a queue.
-    void seek(int queue, long offset) {
-        next.set(queue, Math.clamp(offset, 0, reader.end(topic.name(), queue).nextOffset()));
+    ///
+    /// @return the nearest offset that the queue has
+    long seek(int queue, long offset) {
+        long nearest = Math.clamp(offset, 0, reader.end(topic.name(), queue).nextOffset());
+        next.set(queue, nearest);
         saveOffsets();
         serve();
+        return nearest;
     }
 
     void saveOffsets() {

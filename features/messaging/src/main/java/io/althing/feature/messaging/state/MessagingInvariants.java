@@ -47,7 +47,7 @@ final class MessagingInvariants {
                 var generation =
                         new Generation(row.key().topic(), group, row.value().generation());
                 checkOrder(generation);
-                checkServed(generation, row.value().next());
+                checkServed(generation, row.value().offsets());
             }
         }
     }

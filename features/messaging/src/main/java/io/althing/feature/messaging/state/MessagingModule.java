@@ -12,11 +12,13 @@ import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.cluster.AuditAction;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -71,8 +73,13 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
 
     @Override
     public List<Bytes> namesOf(long lease, KeyspaceView keys) {
-        return consumersOf(lease, keys).stream()
-                .map(key -> MessagingNames.permissionOfGroup(key.group()))
+        var members = keys.featureLevel() < FeatureLevel.STACKS_AND_TASKS
+                ? List.<MessagingTables.MemberKey>of()
+                : MessagingTables.MEMBERS.attachedTo(keys, lease);
+        return Stream.concat(
+                        consumersOf(lease, keys).stream().map(ConsumerKey::group),
+                        members.stream().map(MessagingTables.MemberKey::group))
+                .map(MessagingNames::permissionOfGroup)
                 .distinct()
                 .toList();
     }
@@ -94,6 +101,7 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
                                 Access.READ, KeyRange.single(MessagingNames.permissionOfTopic(subscription.topic()))),
                         new RangePermission(
                                 Access.WRITE, KeyRange.single(MessagingNames.permissionOfGroup(subscription.group()))));
+            case OffsetOperation byOffset -> permissionsOf(byOffset);
             case MessagingOperation.Publish publish ->
                 publish.account() == 0 ? sending(publish.topic()) : ONLY_CONTROLLERS;
             case MessagingOperation.Prepare prepare -> sending(prepare.topic());
@@ -113,6 +121,21 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
         };
     }
 
+    private static List<RangePermission> permissionsOf(OffsetOperation operation) {
+        Stream<String> topics = switch (operation) {
+            case OffsetOperation.JoinGroup _, OffsetOperation.LeaveGroup _ -> Stream.of();
+            case OffsetOperation.CommitOffset commit -> Stream.of(commit.topic());
+            case OffsetOperation.SendBack back -> Stream.of(back.topic());
+            case OffsetOperation.LockQueues lock -> lock.queues().stream().map(MessagingTables.QueueKey::topic);
+        };
+        var reading = topics.distinct()
+                .filter(topic -> !topic.equals(ConsumerGroup.retries(operation.group())))
+                .map(topic ->
+                        new RangePermission(Access.READ, KeyRange.single(MessagingNames.permissionOfTopic(topic))));
+        return Stream.concat(writing(MessagingNames.permissionOfGroup(operation.group())).stream(), reading)
+                .toList();
+    }
+
     private static List<RangePermission> sending(String topic) {
         return writing(MessagingNames.permissionOfTopic(topic));
     }
@@ -127,6 +150,7 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
         for (MessagingOperation each : request.operations()) {
             if (each instanceof MessagingOperation.Publish
                     || each instanceof MessagingOperation.Prepare
+                    || each instanceof OffsetOperation.SendBack
                     || each instanceof MessagingOperation.ReplayDeadLetters) {
                 return WorkClass.BULK;
             }
@@ -139,6 +163,7 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
         return request.operations().stream()
                 .anyMatch(each -> each instanceof MessagingOperation.Publish
                         || each instanceof MessagingOperation.Prepare
+                        || each instanceof OffsetOperation.SendBack
                         || each instanceof MessagingOperation.SaveTopic save && save.isNew()
                         || each instanceof MessagingOperation.SaveGroup);
     }

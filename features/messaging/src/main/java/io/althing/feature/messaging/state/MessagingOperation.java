@@ -10,9 +10,22 @@ import io.althing.platform.encoding.Validated;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One change of topics, messages or groups.
-public sealed interface MessagingOperation extends Validated {
+public sealed interface MessagingOperation extends Validated
+        permits MessagingOperation.OfSubscription,
+                MessagingOperation.SaveTopic,
+                MessagingOperation.DeleteTopic,
+                MessagingOperation.SaveGroup,
+                MessagingOperation.DeleteGroup,
+                MessagingOperation.Publish,
+                MessagingOperation.Prepare,
+                MessagingOperation.EndPrepared,
+                MessagingOperation.TakeCheck,
+                MessagingOperation.CancelScheduled,
+                MessagingOperation.RunDue,
+                OffsetOperation {
     @Override
     default void validate() {}
 
@@ -60,13 +73,16 @@ public sealed interface MessagingOperation extends Validated {
     /// @param deliverAtMillis since 1970; 0 or in the past for at once, and at most a year ahead
     /// @param account that of the user for whom a member sends the messages, and whose stored bytes they
     ///     are; 0 for the caller
+    /// @param queue for messages that are sent at once; null to let the cluster choose. In a topic that needs
+    ///     order keys, messages without one get that of the queue
     record Publish(
             String topic,
             List<Message> messages,
             String producer,
             long sequence,
             long deliverAtMillis,
-            @Since(FeatureLevel.ISOLATED_USERS) long account)
+            @Since(FeatureLevel.ISOLATED_USERS) long account,
+            @Since(FeatureLevel.STACKS_AND_TASKS) @Nullable Integer queue)
             implements MessagingOperation {
         /// A year.
         @Limit(of = "delay of a message", unit = Limit.Unit.MILLISECONDS)
@@ -83,9 +99,24 @@ public sealed interface MessagingOperation extends Validated {
             messages = List.copyOf(messages);
         }
 
+        /// Lets the cluster choose the queues.
+        public Publish(
+                String topic,
+                List<Message> messages,
+                String producer,
+                long sequence,
+                long deliverAtMillis,
+                long account) {
+            this(topic, messages, producer, sequence, deliverAtMillis, account, null);
+        }
+
         /// Sends messages of the caller itself.
         public Publish(String topic, List<Message> messages, String producer, long sequence, long deliverAtMillis) {
             this(topic, messages, producer, sequence, deliverAtMillis, 0);
+        }
+
+        public Publish inQueue(@Nullable Integer chosen) {
+            return new Publish(topic, messages, producer, sequence, deliverAtMillis, account, chosen);
         }
 
         @Override
@@ -95,6 +126,9 @@ public sealed interface MessagingOperation extends Validated {
                         "a request sends 1 to " + MESSAGES_MAX + " messages, not " + messages.size());
             }
             MessagingNames.checkText("name of a producer", producer, PRODUCER_LENGTH_MAX);
+            if (queue != null && deliverAtMillis != 0) {
+                throw new IllegalArgumentException("the cluster chooses the queue of a message for later: name none");
+            }
             if (sequence < 0 || deliverAtMillis < 0) {
                 throw new IllegalArgumentException("neither the sequence nor the time of a message can be negative");
             }
@@ -108,7 +142,7 @@ public sealed interface MessagingOperation extends Validated {
     /// @param sender the id of the client to ask; at most 512 characters, empty if it has none
     record Prepare(String id, String topic, Message message, long checkAfterMillis, String sender)
             implements MessagingOperation {
-        private static final int SENDER_LENGTH_MAX = 512;
+        static final int SENDER_LENGTH_MAX = 512;
 
         /// Without the id of a sender.
         public Prepare(String id, String topic, Message message, long checkAfterMillis) {

@@ -56,7 +56,7 @@ public final class MessagingReader {
     /// How many prepared messages one call of [#dueChecks] looks at.
     private static final int CHECKS_SCANNED_MAX = 1_000;
 
-    private final KeyspaceView keys;
+    final KeyspaceView keys;
 
     /// Requests often name many messages of one batch, which is then read once.
     private @Nullable Row<BatchKey, Batch> lastBatch;
@@ -326,7 +326,7 @@ public final class MessagingReader {
     /// Returns where a group continues: the next offset of each queue; empty if it never read the topic.
     public List<Long> offsets(String topic, String group) {
         var subscription = subscription(topic, group);
-        return subscription == null ? List.of() : subscription.next();
+        return subscription == null ? List.of() : subscription.offsets();
     }
 
     /// Returns the groups that have read a topic.

@@ -38,6 +38,7 @@ public record MessagingRequest(List<MessagingOperation> operations) implements V
             case MessagingOperation.Take take -> take.messagesMax();
             case MessagingOperation.ReplayDeadLetters replay -> replay.countMax();
             case MessagingOperation.Settling settling -> settling.handles().size();
+            case OffsetOperation.LockQueues lock -> lock.queues().size();
             default -> 1;
         };
     }

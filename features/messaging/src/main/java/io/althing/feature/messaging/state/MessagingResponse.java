@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state;
 
+import io.althing.feature.messaging.state.entry.MessagingTables;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Position;
@@ -41,6 +42,13 @@ public record MessagingResponse(long revision, List<Result> results) implements 
     public record Acknowledged(List<Boolean> known) implements Result {
         public Acknowledged {
             known = List.copyOf(known);
+        }
+    }
+
+    /// @param queues those that the consumer holds now
+    public record Locked(List<MessagingTables.QueueKey> queues) implements Result {
+        public Locked {
+            queues = List.copyOf(queues);
         }
     }
 

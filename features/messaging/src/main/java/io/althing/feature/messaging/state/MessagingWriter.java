@@ -64,6 +64,9 @@ final class MessagingWriter {
             case OfSubscription ofSubscription -> {
                 return execute(ofSubscription);
             }
+            case OffsetOperation byOffset -> {
+                return offsetWriter().execute(byOffset);
+            }
             case MessagingOperation.SaveTopic(var topic, var isNew) -> {
                 return new Saved(topics.save(topic, isNew));
             }
@@ -97,7 +100,11 @@ final class MessagingWriter {
         return new Completed();
     }
 
-    private long number() {
+    private OffsetWriter offsetWriter() {
+        return new OffsetWriter(keys, this);
+    }
+
+    long number() {
         if (numbers == NUMBERS_MAX) {
             throw new IllegalStateException("a request has too many operations");
         }
@@ -120,13 +127,28 @@ final class MessagingWriter {
 
     private Published publish(Publish publish) {
         var topic = reader.requireTopic(publish.topic());
-        for (Message message : publish.messages()) {
+        Integer queue = publish.queue();
+        if (queue != null) {
+            reader.requireQueue(topic.name(), queue);
+        }
+        var messages = queue != null && topic.type() == TopicType.ORDERED
+                ? publish.messages().stream()
+                        .map(each -> each.orderKey().isEmpty() ? each.withOrderKey("queue-" + queue) : each)
+                        .toList()
+                : publish.messages();
+        for (Message message : messages) {
             check(topic, type(publish, message));
         }
         if (!publish.producer().isEmpty() && !topics.isFirst(publish.producer(), publish.sequence())) {
             return new Published(List.of(), topics.scheduledBy(publish.producer(), publish.sequence()), true);
         }
-        topics.checkQuota(topic, publish.messages());
+        topics.checkQuota(topic, messages);
+        if (queue != null) {
+            long offset = queues.append(topic, queue, messages);
+            serve(topic);
+            var positions = IntStream.range(0, messages.size()).mapToObj(i -> new Position(queue, offset + i));
+            return new Published(positions.toList(), 0, false);
+        }
         if (publish.deliverAtMillis() <= keys.timeMillis()) {
             return new Published(send(topic, publish.messages()), 0, false);
         }
@@ -229,14 +251,16 @@ final class MessagingWriter {
                 var next = new Dispatcher(keys, topic, group, subscription.movedTo(number(), offsets));
                 next.saveOffsets();
                 next.serve();
+                offsetWriter().announceSeek(group.name(), topic.name(), 0, offsets);
                 yield new Completed();
             }
             case MessagingOperation.SeekOffset seek -> {
                 reader.requireQueue(topic.name(), seek.queue());
-                dispatcher.seek(seek.queue(), seek.offset());
+                long offset = dispatcher.seek(seek.queue(), seek.offset());
+                offsetWriter().announceSeek(group.name(), topic.name(), seek.queue(), List.of(offset));
                 yield new Completed();
             }
-            case ReplayDeadLetters replay -> replay(replay, dispatcher);
+            case ReplayDeadLetters replay -> replay(replay, dispatcher, subscription.usedMillis() != 0);
         };
     }
 
@@ -274,7 +298,7 @@ final class MessagingWriter {
         return new Taken(null, id);
     }
 
-    private Replayed replay(ReplayDeadLetters replay, Dispatcher dispatcher) {
+    private Replayed replay(ReplayDeadLetters replay, Dispatcher dispatcher, boolean isTaken) {
         String deadLetters = ConsumerGroup.deadLetters(replay.group());
         var messages =
                 reader.messages(deadLetters, 0, replay.fromOffset(), replay.countMax(), Message.BODY_BYTES_MAX * 2);
@@ -283,7 +307,9 @@ final class MessagingWriter {
             if (replay.topic().equals(message.message().properties().get(Message.ORIGINAL_TOPIC))) {
                 var position =
                         new Position(Position.DEAD_LETTERS, message.position().offset());
-                dispatcher.retry(new StoredDelivery.Entry(position, 0, ""), 0);
+                if (!offsetWriter().replay(replay.group(), message, isTaken)) {
+                    dispatcher.retry(new StoredDelivery.Entry(position, 0, ""), 0);
+                }
                 count++;
             }
         }

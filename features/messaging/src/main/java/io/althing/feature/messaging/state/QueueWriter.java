@@ -57,7 +57,7 @@ final class QueueWriter {
     }
 
     /// @return the offset of the first one
-    private long append(Topic topic, int queue, List<Message> messages) {
+    long append(Topic topic, int queue, List<Message> messages) {
         var end = reader.end(topic.name(), queue);
         long millis = keys.calendarMillis();
         int sizeBytes = messages.stream()

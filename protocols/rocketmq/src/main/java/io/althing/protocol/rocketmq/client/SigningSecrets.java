@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
 import javax.crypto.Mac;
@@ -32,11 +33,21 @@ public final class SigningSecrets {
                 expected, signature.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII));
     }
 
+    /// For classic clients, which sign the whole request.
+    public static boolean isSignedInBase64(String secret, byte[] request, String signature) {
+        byte[] expected = Base64.getEncoder().encode(mac(SIGNATURES, secret, request));
+        return MessageDigest.isEqual(expected, signature.getBytes(StandardCharsets.US_ASCII));
+    }
+
     private static byte[] mac(String algorithm, String key, String text) {
+        return mac(algorithm, key, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static byte[] mac(String algorithm, String key, byte[] signed) {
         try {
             var mac = Mac.getInstance(algorithm);
             mac.init(new SecretKeySpec(key.getBytes(StandardCharsets.UTF_8), algorithm));
-            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+            return mac.doFinal(signed);
         } catch (NoSuchAlgorithmException | InvalidKeyException e) {
             throw new IllegalStateException("every Java has " + algorithm, e);
         }

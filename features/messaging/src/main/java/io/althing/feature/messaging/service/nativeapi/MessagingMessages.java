@@ -114,7 +114,7 @@ final class MessagingMessages {
         long nowMillis = clock.majorityMillis();
         long sentMillis =
                 request.getMessagesCount() == 0 ? 0 : request.getMessages(0).getBornMillis();
-        return new MessagingOperation.Publish(
+        var publish = new MessagingOperation.Publish(
                 request.getTopic(),
                 request.getMessagesList().stream()
                         .map(each -> message(each, nowMillis))
@@ -122,6 +122,11 @@ final class MessagingMessages {
                 producer(caller, request.getProducer()),
                 request.getSequence(),
                 clock.toClusterMillis(request.getDeliverAtMillis(), sentMillis));
+        if (request.hasQueue()) {
+            return publish.inQueue(request.getQueue());
+        }
+        publish.messages().forEach(each -> each.checkBody(Message.BODY_BYTES_MAX));
+        return publish;
     }
 
     private static Message message(TopicMessage message, long nowMillis) {

@@ -1,6 +1,7 @@
 package io.althing.feature.messaging.state.entry;
 
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Position;
 import io.althing.feature.messaging.state.model.Topic;
@@ -8,6 +9,7 @@ import io.althing.platform.encoding.Lazy;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
+import io.althing.store.cluster.FeatureLevel;
 import java.util.List;
 
 /// All that the state machine stores.
@@ -66,6 +68,12 @@ public final class MessagingTables {
 
     public record RequestKey(String producer, long sequence) {}
 
+    public record MemberKey(String group, String client) {}
+
+    public record QueueOfGroup(String group, QueueKey queue) {}
+
+    public record Seek(long offset) {}
+
     public static final Table<String, TopicEntry> TOPICS = Table.of(1, "topics", String.class, TopicEntry.class);
     public static final Table<String, ConsumerGroup> GROUPS = Table.of(2, "groups", String.class, ConsumerGroup.class);
     public static final Table<QueueKey, QueueEnd> QUEUES = Table.of(3, "queues", QueueKey.class, QueueEnd.class);
@@ -110,6 +118,18 @@ public final class MessagingTables {
     public static final Table<RequestKey, Long> SCHEDULED_BY =
             Table.of(17, "scheduled by", RequestKey.class, Long.class);
 
+    /// Consumers that read by offset, each attached to the lease of its connection.
+    public static final Table<MemberKey, GroupMember> MEMBERS =
+            Table.of(18, "members", MemberKey.class, GroupMember.class).since(FeatureLevel.STACKS_AND_TASKS);
+
+    /// The consumer that alone may read a queue. A row is attached to a lease that ends the lock.
+    public static final Table<QueueOfGroup, String> QUEUE_LOCKS =
+            Table.of(19, "queue locks", QueueOfGroup.class, String.class).since(FeatureLevel.STACKS_AND_TASKS);
+
+    /// Where an operator has moved a group that has members. A row is attached to the lease of one of them.
+    public static final Table<QueueOfGroup, Seek> SEEKS =
+            Table.of(20, "seeks", QueueOfGroup.class, Seek.class).since(FeatureLevel.STACKS_AND_TASKS);
+
     public static final List<Table<?, ?>> ALL = List.of(
             TOPICS,
             GROUPS,
@@ -125,7 +145,10 @@ public final class MessagingTables {
             SCHEDULED,
             PREPARED,
             PRODUCERS,
-            SCHEDULED_BY);
+            SCHEDULED_BY,
+            MEMBERS,
+            QUEUE_LOCKS,
+            SEEKS);
 
     private MessagingTables() {}
 }

@@ -37,6 +37,17 @@ public record ConsumerGroup(String name, boolean isOrdered, int maxAttempts, lon
         return new ConsumerGroup(name, isOrdered, 16, 1_000, 600_000);
     }
 
+    /// Returns a group as the first consumer creates it that reads by offset: with RocketMQ's 16 retries.
+    public static ConsumerGroup classic(String name) {
+        return new ConsumerGroup(name, false, 17, 1_000, 600_000);
+    }
+
+    /// The topic of the messages that consumers have sent back which read by offset. It has one queue, and
+    /// needs only the permission for the group.
+    public static String retries(String group) {
+        return "%RETRY%" + group;
+    }
+
     /// The topic of the messages that no consumer of a group could process.
     public static String deadLetters(String group) {
         return group + DEAD_LETTERS;

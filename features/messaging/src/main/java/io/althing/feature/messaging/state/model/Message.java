@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /// @param tag for filters; at most 128 characters, may be empty
 /// @param keys by which people find it, such as order numbers
 /// @param properties at most 128, together at most 16 KiB
-/// @param body at most [#BODY_BYTES_MAX]
+/// @param body at most [#LARGE_BODY_BYTES_MAX]
 /// @param bornMillis since 1970, by the clock of the sender
 public record Message(
         String id,
@@ -31,6 +31,9 @@ public record Message(
         implements Validated {
     @Limit(of = "body of a message", unit = Limit.Unit.BYTES)
     public static final int BODY_BYTES_MAX = 1_000_000;
+
+    @Limit(of = "body of a message of RocketMQ's classic clients, or for a chosen queue", unit = Limit.Unit.BYTES)
+    public static final int LARGE_BODY_BYTES_MAX = 4 << 20;
 
     @Limit(of = "id, order key or tag of a message", unit = Limit.Unit.CHARACTERS)
     public static final int TEXT_LENGTH_MAX = 128;
@@ -50,6 +53,9 @@ public record Message(
     /// In a dead letter: the topic that it was sent to.
     public static final String ORIGINAL_TOPIC = "althing.topic";
 
+    /// In a message that a consumer has sent back: how often that has happened.
+    public static final String RETRIES = "althing.retries";
+
     public Message {
         keys = List.copyOf(keys);
         properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));
@@ -61,10 +67,7 @@ public record Message(
         MessagingNames.checkText("id of a message", id, TEXT_LENGTH_MAX);
         MessagingNames.checkText("order key of a message", orderKey, TEXT_LENGTH_MAX);
         MessagingNames.checkText("tag of a message", tag, TEXT_LENGTH_MAX);
-        if (body.length() > BODY_BYTES_MAX) {
-            throw new IllegalArgumentException("the body of a message can have " + BODY_BYTES_MAX + " bytes, not "
-                    + body.length() + ": store it elsewhere and send a reference");
-        }
+        checkBody(LARGE_BODY_BYTES_MAX);
         if (keys.size() > KEYS_MAX) {
             throw new IllegalArgumentException("a message can have " + KEYS_MAX + " keys, not " + keys.size());
         }
@@ -73,6 +76,14 @@ public record Message(
             throw new IllegalArgumentException("a message can have " + PROPERTIES_MAX + " properties and "
                     + PROPERTIES_LENGTH_MAX + " characters in keys and properties, not " + properties.size() + " and "
                     + length);
+        }
+    }
+
+    /// @throws IllegalArgumentException if the body is larger
+    public void checkBody(int bytesMax) {
+        if (body.length() > bytesMax) {
+            throw new IllegalArgumentException("the body of a message can have " + bytesMax + " bytes, not "
+                    + body.length() + ": store it elsewhere and send a reference");
         }
     }
 
@@ -94,6 +105,25 @@ public record Message(
         var more = new TreeMap<>(properties);
         more.put(ORIGINAL_TOPIC, topic);
         return new Message(id, orderKey, tag, keys, more, body, bornMillis);
+    }
+
+    /// Returns this message with a value for [#RETRIES].
+    public Message withRetries(int retries) {
+        var more = new TreeMap<>(properties);
+        more.put(RETRIES, Integer.toString(retries));
+        return new Message(id, orderKey, tag, keys, more, body, bornMillis);
+    }
+
+    /// Returns this message without [#ORIGINAL_TOPIC] and [#RETRIES].
+    public Message withoutOrigin() {
+        var fewer = new TreeMap<>(properties);
+        fewer.remove(ORIGINAL_TOPIC);
+        fewer.remove(RETRIES);
+        return new Message(id, orderKey, tag, keys, fewer, body, bornMillis);
+    }
+
+    public Message withOrderKey(String other) {
+        return new Message(id, other, tag, keys, properties, body, bornMillis);
     }
 
     /// Returns an estimate of the size, which counts characters of keys and properties.

@@ -70,6 +70,10 @@ public record Topic(
 
     /// Returns a topic with defaults for all else.
     public static Topic of(String name, TopicType type) {
-        return new Topic(name, type, 1, RETENTION_MILLIS_DEFAULT, RETENTION_BYTES_DEFAULT);
+        return of(name, type, 1);
+    }
+
+    public static Topic of(String name, TopicType type, int queues) {
+        return new Topic(name, type, queues, RETENTION_MILLIS_DEFAULT, RETENTION_BYTES_DEFAULT);
     }
 }

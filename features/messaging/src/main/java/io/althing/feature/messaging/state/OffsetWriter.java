@@ -1,0 +1,184 @@
+package io.althing.feature.messaging.state;
+
+import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.MEMBERS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUE_LOCKS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.SEEKS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.TOPICS;
+
+import io.althing.feature.messaging.state.MessagingResponse.Result;
+import io.althing.feature.messaging.state.OffsetOperation.CommitOffset;
+import io.althing.feature.messaging.state.OffsetOperation.JoinGroup;
+import io.althing.feature.messaging.state.OffsetOperation.LeaveGroup;
+import io.althing.feature.messaging.state.OffsetOperation.LockQueues;
+import io.althing.feature.messaging.state.OffsetOperation.SendBack;
+import io.althing.feature.messaging.state.entry.MessagingTables;
+import io.althing.feature.messaging.state.entry.MessagingTables.MemberKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
+import io.althing.feature.messaging.state.entry.MessagingTables.QueueOfGroup;
+import io.althing.feature.messaging.state.entry.MessagingTables.Seek;
+import io.althing.feature.messaging.state.entry.StoredSubscription;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.GroupMember;
+import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.state.Refusal;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.module.Workspace;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+
+/// Executes each [OffsetOperation].
+final class OffsetWriter {
+    /// Twice as long as RocketMQ's clients trust a lock.
+    private static final Duration LOCK_TTL = Duration.ofMinutes(1);
+
+    private final Workspace keys;
+    private final MessagingWriter writer;
+    private final MessagingReader reader;
+
+    OffsetWriter(Workspace keys, MessagingWriter writer) {
+        this.keys = keys;
+        this.writer = writer;
+        this.reader = new MessagingReader(keys);
+    }
+
+    Result execute(OffsetOperation operation) {
+        switch (operation) {
+            case JoinGroup join -> join(join);
+            case LeaveGroup(var group, var client, var lease) -> {
+                var row = MEMBERS.row(keys, new MemberKey(group, client));
+                if (row != null && row.lease() == lease) {
+                    MEMBERS.delete(keys, row.key());
+                }
+            }
+            case CommitOffset commit -> commit(commit);
+            case LockQueues lock -> {
+                return new MessagingResponse.Locked(lock(lock));
+            }
+            case SendBack back -> sendBack(back);
+        }
+        return new MessagingResponse.Completed();
+    }
+
+    private void createGroup(String name) {
+        if (!GROUPS.contains(keys, name)) {
+            GROUPS.put(keys, name, ConsumerGroup.classic(name));
+        }
+    }
+
+    private void join(JoinGroup join) {
+        if (!keys.hasLease(join.lease())) {
+            throw MessagingRefusal.NO_SUCH_LEASE.because("the lease of the consumer has ended");
+        }
+        var key = new MemberKey(join.group(), join.client());
+        if (!MEMBERS.contains(keys, key) && MEMBERS.where(join.group()).count(keys) >= GroupMember.MEMBERS_MAX) {
+            throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the group " + join.group() + " has "
+                    + GroupMember.MEMBERS_MAX + " consumers: stop some, as each queue is read by only one");
+        }
+        createGroup(join.group());
+        MEMBERS.put(keys, key, join.member(), join.lease());
+    }
+
+    private void commit(CommitOffset commit) {
+        reader.requireQueue(commit.topic(), commit.queue());
+        var topic = reader.requireTopic(commit.topic());
+        createGroup(commit.group());
+        var subscription = reader.subscription(topic.name(), commit.group());
+        if (subscription == null) {
+            subscription = new StoredSubscription(
+                    "", writer.number(), Collections.nCopies(topic.queues(), StoredSubscription.NO_OFFSET), 0);
+        }
+        var group = Objects.requireNonNull(reader.group(commit.group()));
+        new Dispatcher(keys, topic, group, subscription).seek(commit.queue(), commit.offset());
+    }
+
+    /// The locks of one request share a lease that no member renews.
+    private List<QueueKey> lock(LockQueues request) {
+        var granted = new ArrayList<QueueKey>();
+        var earlierLeases = new TreeSet<Long>();
+        long lease = 0;
+        for (QueueKey queue : request.queues()) {
+            var key = new QueueOfGroup(request.group(), queue);
+            var held = QUEUE_LOCKS.row(keys, key);
+            if (held != null && !held.value().equals(request.client())) {
+                continue;
+            }
+            if (held != null) {
+                earlierLeases.add(held.lease());
+            }
+            if (request.isRelease()) {
+                QUEUE_LOCKS.delete(keys, key);
+            } else if (exists(request.group(), queue)) {
+                lease = lease == 0 ? keys.grantLease(LOCK_TTL) : lease;
+                QUEUE_LOCKS.put(keys, key, request.client(), lease);
+                granted.add(queue);
+            }
+        }
+        earlierLeases.stream().filter(each -> keys.leaseKeys(each).isEmpty()).forEach(keys::endLease);
+        return granted;
+    }
+
+    private boolean exists(String group, QueueKey queue) {
+        int queues = reader.topic(queue.topic()) instanceof Topic topic
+                ? topic.queues()
+                : queue.topic().equals(ConsumerGroup.retries(group)) ? 1 : 0;
+        return queue.queue() >= 0 && queue.queue() < queues;
+    }
+
+    private void sendBack(SendBack back) {
+        createGroup(back.group());
+        var message = back.message().withRetries(back.retries()).asDeadLetter(back.topic());
+        var retries = retries(back.group());
+        if (back.delayMillis() < 0) {
+            new QueueWriter(keys).addDeadLetter(back.group(), message);
+        } else {
+            MessagingTables.SCHEDULED.put(
+                    keys,
+                    new MessagingTables.ScheduledKey(
+                            Delays.end(keys, back.delayMillis(), Delays.RETRY_MAX), writer.number()),
+                    new MessagingTables.ScheduledMessage(retries.name(), message));
+        }
+    }
+
+    private Topic retries(String group) {
+        String name = ConsumerGroup.retries(group);
+        if (reader.topic(name) == null) {
+            new TopicWriter(keys).save(Topic.of(name, TopicType.ANY), true);
+        }
+        return reader.requireTopic(name);
+    }
+
+    /// Lets consumers that read by offset get a dead letter again, if the group has such consumers.
+    ///
+    /// @param isTaken whether the group has had consumers to which the cluster delivers
+    /// @return whether it has done that
+    boolean replay(String group, StoredMessage deadLetter, boolean isTaken) {
+        if (keys.featureLevel() < FeatureLevel.STACKS_AND_TASKS
+                || MEMBERS.where(group).isEmpty(keys)
+                        && (isTaken || !TOPICS.contains(keys, ConsumerGroup.retries(group)))) {
+            return false;
+        }
+        writer.send(retries(group), List.of(deadLetter.message().withRetries(0)));
+        new QueueWriter(keys).deleteDeadLetter(group, deadLetter.position().offset());
+        return true;
+    }
+
+    /// Tells the members of a group, which keep their offsets in memory, where an operator has moved it.
+    ///
+    /// @param offsets of the first queue and of those that follow it
+    void announceSeek(String group, String topic, int firstQueue, List<Long> offsets) {
+        var member = keys.featureLevel() < FeatureLevel.STACKS_AND_TASKS
+                ? null
+                : MEMBERS.where(group).first(keys);
+        for (int i = 0; member != null && i < offsets.size(); i++) {
+            var key = new QueueOfGroup(group, new QueueKey(topic, firstQueue + i));
+            SEEKS.put(keys, key, new Seek(offsets.get(i)), member.lease());
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.althing.feature.messaging.state.model;
+
+import io.althing.platform.encoding.Validated;
+import io.althing.store.data.Limit;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// A connected consumer that reads queues by offset, and shares them with the others of its group.
+///
+/// @param address of its connection, as `host:port`
+/// @param language of its client library, such as `JAVA`
+/// @param version of its client library, as that counts it
+/// @param isBroadcasting whether it reads all queues instead of its share
+/// @param filters by topic
+public record GroupMember(
+        String address, String language, int version, boolean isBroadcasting, SortedMap<String, String> filters)
+        implements Validated {
+    @Limit(of = "consumers of a group that share its queues")
+    public static final int MEMBERS_MAX = 1_000;
+
+    @Limit(of = "topics and filters of a consumer that shares queues", unit = Limit.Unit.CHARACTERS)
+    private static final int FILTERS_LENGTH_MAX = 32 << 10;
+
+    public GroupMember {
+        filters = Collections.unmodifiableSortedMap(new TreeMap<>(filters));
+    }
+
+    @Override
+    public void validate() {
+        MessagingNames.checkText("address of a consumer", address, Message.TEXT_LENGTH_MAX);
+        MessagingNames.checkText("language of a consumer", language, Message.TEXT_LENGTH_MAX);
+        long length = filters.entrySet().stream()
+                .mapToLong(each -> each.getKey().length() + each.getValue().length() + 1)
+                .sum();
+        if (length > FILTERS_LENGTH_MAX) {
+            throw new IllegalArgumentException("the topics and filters of a consumer can have " + FILTERS_LENGTH_MAX
+                    + " characters, not " + length + ": use several groups");
+        }
+    }
+}

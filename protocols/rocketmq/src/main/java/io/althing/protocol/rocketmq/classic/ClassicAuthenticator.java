@@ -1,0 +1,57 @@
+package io.althing.protocol.rocketmq.classic;
+
+import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.rocketmq.client.SigningSecrets;
+import io.althing.protocol.rocketmq.remoting.RemotingFrame;
+import io.althing.protocol.rocketmq.remoting.RemotingResult;
+import io.althing.store.auth.Caller;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.TreeMap;
+
+/// Finds out on whose behalf a classic client acts: by the signature of each request, or by the certificate
+/// of its connection.
+final class ClassicAuthenticator {
+    static final RouteAccess ACCESS = RouteAccess.USER;
+
+    private static final String SIGNATURE = "Signature";
+
+    private final Member member;
+    private final ClientAuthentication authentication;
+
+    ClassicAuthenticator(ProtocolContext context) {
+        this.member = context.member();
+        this.authentication = context.authentication("rocketmq");
+    }
+
+    /// Also charges the request to the caller.
+    Caller require(RemotingFrame request, ClientConnection client) {
+        Caller caller = member.store().auth().isEnabled() && request.fields().containsKey(SIGNATURE)
+                ? signer(request)
+                : authentication.caller(null, client.certificateUser());
+        return authentication.require(ACCESS, caller, client.meter());
+    }
+
+    private Caller signer(RemotingFrame request) {
+        var signed = new ByteArrayOutputStream();
+        new TreeMap<>(request.fields()).forEach((name, value) -> {
+            if (!name.equals(SIGNATURE)) {
+                signed.writeBytes(value.getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        signed.writeBytes(request.body().array());
+        var user = member.store().auth().user(request.text("AccessKey", ""));
+        if (user == null
+                || !user.hasPassword()
+                || !SigningSecrets.isSignedInBase64(
+                        SigningSecrets.secretOf(user), signed.toByteArray(), request.text(SIGNATURE))) {
+            throw RemotingResult.FORBIDDEN.because("the signature is not valid: the access key must be the name of a"
+                    + " user, and the secret the one that this cluster shows for it");
+        }
+        return Caller.of(user.name());
+    }
+}

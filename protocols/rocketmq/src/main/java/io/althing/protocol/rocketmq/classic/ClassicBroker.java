@@ -1,0 +1,138 @@
+package io.althing.protocol.rocketmq.classic;
+
+import io.althing.feature.messaging.service.ConnectedProducers;
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.rocketmq.remoting.RemotingCodec;
+import io.althing.protocol.rocketmq.remoting.RemotingReply;
+import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import io.althing.protocol.rocketmq.remoting.RemotingResult;
+import io.althing.store.data.Limit;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Passes each request of a classic client to the class that serves it.
+public final class ClassicBroker {
+    /// Clients send a heartbeat every 30 s.
+    @Limit(of = "idle connection of a classic client", unit = Limit.Unit.SECONDS, beyond = "it is closed")
+    private static final int IDLE_SECONDS_MAX = 120;
+
+    final ProtocolContext context;
+    final ClassicAuthenticator authenticator;
+    final Set<ClassicConnection> connections = ConcurrentHashMap.newKeySet();
+
+    private final LongAdder requests = new LongAdder();
+    private final LongAdder errors = new LongAdder();
+    private final NameServer nameServer;
+    private final ClassicSends sends;
+    private final ClassicGroups groups;
+    private final ClassicOffsets offsets;
+    private final ClassicPulls pulls;
+    private final TopicCommands topicCommands;
+    private final GroupCommands groupCommands;
+
+    /// @param brokerAddress `host:port` that routes name; empty for the one that a client has connected to
+    public ClassicBroker(ProtocolContext context, boolean createsTopics, String brokerAddress) {
+        var access = MessagingAccess.of(context);
+        this.context = context;
+        this.authenticator = new ClassicAuthenticator(context);
+        this.nameServer = new NameServer(access, createsTopics, brokerAddress);
+        this.sends = new ClassicSends(context, createsTopics);
+        this.groups = new ClassicGroups(context);
+        this.offsets = new ClassicOffsets(access);
+        this.pulls = new ClassicPulls(context, offsets);
+        this.topicCommands = new TopicCommands(access);
+        this.groupCommands = new GroupCommands(access);
+    }
+
+    public List<ChannelHandler> handlers(ClientConnection client) {
+        return List.of(
+                new IdleStateHandler(IDLE_SECONDS_MAX, 0, 0), new RemotingCodec(), new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.pipeline().addLast(new ClassicConnection(ClassicBroker.this, client, channel));
+                    }
+                });
+    }
+
+    CompletableFuture<RemotingReply> serve(ClassicCall call) {
+        var type = RemotingRequest.of(call.request().code());
+        return switch (type) {
+            case ROUTE -> nameServer.route(call);
+            case CLUSTERS -> nameServer.clusters(call);
+            case BROKER_INFO -> NameServer.brokerInfo();
+            case NAME_SERVER_VALUE -> throw RemotingResult.NOT_FOUND.because("the name server keeps no values");
+            case SEND, SEND_SHORT, SEND_BATCH -> sends.send(call, type);
+            case END_TRANSACTION -> sends.endTransaction(call);
+            case SEND_BACK -> sends.sendBack(call);
+            case HEARTBEAT -> groups.heartbeat(call);
+            case LEAVE -> groups.leave(call);
+            case GROUP_MEMBERS -> groups.members(call);
+            case LOCK_QUEUES, UNLOCK_QUEUES -> groups.lock(call, type == RemotingRequest.UNLOCK_QUEUES);
+            case CHECK_FILTER -> ClassicGroups.checkFilter(call);
+            case PULL, LITE_PULL -> pulls.pull(call);
+            case READ_OFFSET -> offsets.read(call);
+            case COMMIT_OFFSET -> offsets.commit(call);
+            case FIRST_OFFSET, LAST_OFFSET, OFFSET_AT_TIME, FIRST_TIME -> offsets.ofQueue(call, type);
+            case SAVE_TOPIC -> topicCommands.save(call);
+            case DELETE_TOPIC, DELETE_ROUTE -> topicCommands.delete(call);
+            case TOPICS, TOPICS_OF_CLUSTER -> topicCommands.names(call);
+            case TOPIC_SETTINGS -> topicCommands.allSettings(call);
+            case ONE_TOPIC -> topicCommands.settings(call);
+            case TOPIC_STATUS -> topicCommands.status(call);
+            case GROUPS_OF_TOPIC -> topicCommands.groups(call);
+            case SAVE_GROUP -> groupCommands.save(call);
+            case DELETE_GROUP -> groupCommands.delete(call);
+            case GROUP_SETTINGS -> groupCommands.allSettings(call);
+            case ONE_GROUP -> groupCommands.settings(call);
+            case GROUP_PROGRESS -> groupCommands.progress(call);
+            case GROUP_CONNECTIONS -> groupCommands.connections(call);
+            case TOPICS_OF_GROUP -> groupCommands.topics(call);
+            case RESET_OFFSETS -> groupCommands.reset(call);
+        };
+    }
+
+    void count(RemotingReply reply) {
+        requests.increment();
+        if (reply.result() == RemotingResult.UNAVAILABLE || reply.result() == RemotingResult.BUSY) {
+            errors.increment();
+        }
+    }
+
+    public static Map<String, RouteAccess> requestAccess() {
+        return Stream.of(RemotingRequest.values())
+                .collect(Collectors.toMap(each -> "classic " + each, _ -> ClassicAuthenticator.ACCESS));
+    }
+
+    public Stream<ConnectedProducers.Producer> producers() {
+        return connections.stream().flatMap(each -> each.producers.values().stream());
+    }
+
+    public long requests() {
+        return requests.sum();
+    }
+
+    /// Returns how many requests the cluster could not serve.
+    public long errors() {
+        return errors.sum();
+    }
+
+    /// Returns how many producers and consumers are connected.
+    public int clients() {
+        return connections.stream()
+                .mapToInt(each -> each.groups.size() + each.producers.size())
+                .sum();
+    }
+}

@@ -1,0 +1,54 @@
+package io.althing.protocol.rocketmq.classic;
+
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingRefusal;
+import io.althing.feature.messaging.state.model.MessagingNames;
+import io.althing.feature.messaging.state.model.QueueState;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.read.ReadPermission;
+import io.althing.protocol.rocketmq.remoting.ClassicNames;
+import io.althing.protocol.rocketmq.remoting.RemotingFrame;
+import io.althing.store.auth.Caller;
+
+/// A request with its caller and its connection.
+record ClassicCall(RemotingFrame request, Caller caller, ClassicConnection connection) {
+    /// Returns the permission to read a topic. The retries of a group belong to its consumers.
+    static ReadPermission toRead(String topic) {
+        return ClassicNames.groupOfRetries(topic) instanceof String group
+                ? toConsumeAs(group).or(MessagingAccess.toRead(topic))
+                : MessagingAccess.toRead(topic);
+    }
+
+    static ReadPermission toConsumeAs(String group) {
+        return ReadPermission.toWrite(MessagingNames.permissionOfGroup(group));
+    }
+
+    /// Returns the permission to see a topic, its queues and their offsets.
+    static ReadPermission toSeeTopic(String topic) {
+        return toRead(topic)
+                .or(MessagingAccess.toSend(topic))
+                .or(ReadPermission.toWrite(MessagingNames.permissionOfSettings(topic)));
+    }
+
+    static ReadPermission toSeeGroup(String group) {
+        return ReadPermission.of(MessagingNames.permissionOfGroup(group)).or(toConsumeAs(group));
+    }
+
+    /// Returns a topic for reads. That of retries is stored only with its first message, but consumers read it
+    /// from their start.
+    static Topic topic(MessagingReader reader, String name) {
+        return ClassicNames.groupOfRetries(name) != null && reader.topic(name) == null
+                ? Topic.of(name, TopicType.ANY)
+                : reader.requireTopic(name);
+    }
+
+    /// Refuses the request if there is no such queue.
+    static QueueState queue(MessagingReader reader, String topic, int queue) {
+        if (queue < 0 || queue >= topic(reader, topic).queues()) {
+            throw MessagingRefusal.NO_SUCH_QUEUE.because("the topic " + topic + " has no queue " + queue);
+        }
+        return reader.queue(topic, queue);
+    }
+}

@@ -1,0 +1,98 @@
+package io.althing.protocol.rocketmq.classic;
+
+import io.althing.feature.messaging.service.ConnectedProducers;
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.MessagingNames;
+import io.althing.feature.messaging.state.model.Position;
+import io.althing.feature.messaging.state.model.PreparedMessage;
+import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.protocol.rocketmq.remoting.ClassicMessages;
+import io.althing.protocol.rocketmq.remoting.ClassicNames;
+import io.althing.protocol.rocketmq.remoting.ClassicProperties;
+import io.althing.protocol.rocketmq.remoting.PhysicalOffset;
+import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import io.althing.store.auth.Caller;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.Map;
+
+/// A producer that is asked about the transactions of its group.
+record ClassicProducer(String group, Caller caller, ClassicConnection connection, MessagingAccess access)
+        implements ConnectedProducers.Producer {
+    private static final String TRANSACTION = "classic-";
+
+    @Limit(of = "producer groups, and consumer groups, of a classic client")
+    static final int GROUPS_MAX = 1_000;
+
+    /// Lets a client be asked from now on.
+    static ClassicProducer register(ClassicCall call, String group, MessagingAccess access) {
+        var producer = new ClassicProducer(
+                MessagingNames.checkText("producer group", group, 255), call.caller(), call.connection(), access);
+        var producers = call.connection().producers;
+        if (producers.size() >= GROUPS_MAX && !producers.containsKey(group)) {
+            throw new IllegalArgumentException("a client can have " + GROUPS_MAX + " producer groups");
+        }
+        producers.put(group, producer);
+        return producer;
+    }
+
+    /// @param number by which clients name a transaction
+    static String transactionId(long number) {
+        return TRANSACTION + number;
+    }
+
+    @Override
+    public String clientId() {
+        return ConnectedProducers.GROUP + group;
+    }
+
+    @Override
+    public boolean maySend(String topic) {
+        return access.mayWrite(caller, topic);
+    }
+
+    /// It cannot know the transactions of other groups.
+    @Override
+    public boolean sendsTo(String topic) {
+        return false;
+    }
+
+    @Override
+    public void ask(PreparedMessage prepared) {
+        if (!prepared.id().matches(TRANSACTION + "\\d{1,18}")) {
+            // A client of gRPC has chosen the id of this group as its own.
+            return;
+        }
+        var number = new PhysicalOffset(Long.parseLong(prepared.id().substring(TRANSACTION.length())));
+        Message message = prepared.message();
+        ByteBuf body = Unpooled.buffer();
+        ClassicMessages.write(
+                body,
+                prepared.topic(),
+                new StoredMessage(new Position(0, 0), message.bornMillis(), message),
+                number,
+                connection.localAddress(),
+                Map.of(
+                        ClassicProperties.PRODUCER_GROUP,
+                        group,
+                        ClassicProperties.IS_TRANSACTIONAL,
+                        "true",
+                        "TRANSACTION_CHECK_TIMES",
+                        Integer.toString(prepared.checks() + 1)));
+        connection.tell(
+                RemotingRequest.CHECK_TRANSACTION,
+                Map.of(
+                        "topic", prepared.topic(),
+                        "bname", ClassicNames.BROKER,
+                        "commitLogOffset", Long.toString(number.value()),
+                        "tranStateTableOffset", "0",
+                        "msgId", message.id(),
+                        "transactionId", message.id(),
+                        "offsetMsgId", number.messageId(connection.localAddress())),
+                Bytes.wrap(ByteBufUtil.getBytes(body)));
+    }
+}

@@ -1,0 +1,184 @@
+package io.althing.protocol.rocketmq.classic;
+
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.filter.MessageFilter;
+import io.althing.feature.messaging.state.model.QueueState;
+import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.node.metrics.WaitingCallMetrics;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.read.StateAccess;
+import io.althing.platform.waiting.WaitingCall;
+import io.althing.protocol.rocketmq.remoting.ClassicMessages;
+import io.althing.protocol.rocketmq.remoting.ClassicNames;
+import io.althing.protocol.rocketmq.remoting.PhysicalOffset;
+import io.althing.protocol.rocketmq.remoting.RemotingFrame;
+import io.althing.protocol.rocketmq.remoting.RemotingReply;
+import io.althing.protocol.rocketmq.remoting.RemotingResult;
+import io.althing.store.data.Bytes;
+import io.grpc.stub.StreamObserver;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Messages by offset. A request waits until there are some, if its client allows that.
+final class ClassicPulls {
+    private static final int COMMITS = 1;
+    private static final int MAY_WAIT = 2;
+    private static final int HAS_FILTER = 4;
+    private static final int BYTES_MAX = 1 << 20;
+    private static final int MESSAGES_MAX = 1_000;
+    private static final long WAIT_MILLIS_MAX = 60_000;
+
+    private final ProtocolContext context;
+    private final StateAccess<MessagingRequest> state;
+    private final ClassicOffsets offsets;
+    private final WaitingCallMetrics waits = new WaitingCallMetrics();
+
+    ClassicPulls(ProtocolContext context, ClassicOffsets offsets) {
+        this.context = context;
+        this.state = context.access(MessagingModule.MACHINE);
+        this.offsets = offsets;
+        context.waitingCalls().register("rocketmq_classic_pull", waits);
+    }
+
+    CompletableFuture<RemotingReply> pull(ClassicCall call) {
+        var request = call.request();
+        int flags = request.integer("sysFlag", 0);
+        String topic = ClassicNames.topic(request);
+        int queue = request.integer("queueId");
+        GroupSession session = call.connection().groups.get(request.text("consumerGroup"));
+        var pull = new Pull(call, topic, queue, filter(request, session, topic));
+        if (session != null && session.takeMove(topic, queue) instanceof Long offset) {
+            return pull.read(reader -> reply(RemotingResult.OFFSET_MOVED, reader.queue(topic, queue), offset));
+        }
+        if ((flags & COMMITS) != 0) {
+            // If it fails, the next one repeats it.
+            var _ = offsets.commit(call);
+        }
+        long waitMillis = (flags & MAY_WAIT) == 0 ? 0 : request.number("suspendTimeoutMillis", 0);
+        return pull.read(pull::page)
+                .thenCompose(page -> page.result() == RemotingResult.NOTHING_NEW && waitMillis > 0
+                        ? pull.await(page, Math.min(waitMillis, WAIT_MILLIS_MAX))
+                        : CompletableFuture.completedFuture(page));
+    }
+
+    /// Clients check tags themselves. So one whose heartbeat has not come yet, as after a move to this member,
+    /// gets all messages.
+    private static MessageFilter filter(RemotingFrame request, @Nullable GroupSession session, String topic) {
+        String type = request.text("expressionType", "");
+        if ((request.integer("sysFlag", 0) & HAS_FILTER) != 0) {
+            return ClassicGroups.parse(GroupSession.Wanted.filter(type, request.text("subscription", "")));
+        }
+        var wanted = session == null ? null : session.wanted(topic);
+        if (wanted != null && wanted.version() >= request.number("subVersion", 0)) {
+            return ClassicGroups.parse(wanted.filter());
+        }
+        if (type.equals("SQL92")) {
+            throw RemotingResult.NO_SUBSCRIPTION.because("this member learns the filter with the next heartbeat");
+        }
+        return MessageFilter.parse(MessageFilter.ALL);
+    }
+
+    private static RemotingReply reply(RemotingResult result, QueueState queue, long nextOffset) {
+        var fields = Map.of(
+                "nextBeginOffset", Long.toString(nextOffset),
+                "minOffset", Long.toString(queue.firstOffset()),
+                "maxOffset", Long.toString(queue.nextOffset()),
+                "suggestWhichBrokerId", "0");
+        return new RemotingReply(result, "", fields, Bytes.EMPTY);
+    }
+
+    private final class Pull implements StreamObserver<RemotingReply> {
+        private final ClassicCall call;
+        private final String topic;
+        private final int queue;
+        private final MessageFilter filter;
+        private final long offset;
+        private final int countMax;
+        private final CompletableFuture<RemotingReply> awaited = new CompletableFuture<>();
+
+        Pull(ClassicCall call, String topic, int queue, MessageFilter filter) {
+            this.call = call;
+            this.topic = topic;
+            this.queue = queue;
+            this.filter = filter;
+            this.offset = call.request().number("queueOffset");
+            this.countMax = Math.clamp(call.request().number("maxMsgNums"), 1, MESSAGES_MAX);
+        }
+
+        CompletableFuture<RemotingReply> read(Function<MessagingReader, RemotingReply> read) {
+            return state.read(call.caller(), ClassicCall.toRead(topic), read.compose(MessagingReader::new));
+        }
+
+        /// A consumer whose next messages were deleted continues with the oldest one that is kept.
+        RemotingReply page(MessagingReader reader) {
+            QueueState ends = ClassicCall.queue(reader, topic, queue);
+            if (offset < 0 || offset > ends.nextOffset()) {
+                return reply(RemotingResult.OFFSET_MOVED, ends, ends.firstOffset());
+            }
+            boolean isAll = filter.covers(MessageFilter.parse(MessageFilter.ALL));
+            var scanned = reader.messages(topic, queue, offset, isAll ? countMax : MESSAGES_MAX, BYTES_MAX);
+            ByteBuf body = Unpooled.buffer();
+            long next = ends.nextOffset();
+            int count = 0;
+            for (var messages = scanned.iterator(); messages.hasNext() && count < countMax; ) {
+                StoredMessage stored = messages.next();
+                next = stored.position().offset() + 1;
+                if (filter.test(stored.message())) {
+                    var physical = PhysicalOffset.of(topic, stored.position());
+                    ClassicMessages.write(
+                            body, topic, stored, physical, call.connection().localAddress(), Map.of());
+                    count++;
+                }
+            }
+            if (count == 0) {
+                return reply(next == offset ? RemotingResult.NOTHING_NEW : RemotingResult.PULL_AGAIN, ends, next);
+            }
+            var fields = reply(RemotingResult.OK, ends, next).fields();
+            return new RemotingReply(RemotingResult.OK, "FOUND", fields, Bytes.wrap(ByteBufUtil.getBytes(body)));
+        }
+
+        CompletableFuture<RemotingReply> await(RemotingReply nothing, long waitMillis) {
+            var waitingPulls = call.connection().waitingPulls;
+            WaitingCall<RemotingReply> waiting = context.waitingCalls().of(this, waits, () -> onNext(nothing));
+            waitingPulls.add(waiting);
+            waiting.setTimeout(waitMillis, () -> waiting.onNext(nothing));
+            var changes = MessagingReader.changesOfQueue(topic, queue);
+            Consumer<RemotingReply> changed = page -> {
+                if (page.result() != RemotingResult.NOTHING_NEW) {
+                    waiting.onNext(page);
+                }
+            };
+            waiting.hold(() -> state.observe(
+                    call.caller(),
+                    ClassicCall.toRead(topic),
+                    Consistency.SERIALIZABLE,
+                    keys -> Observed.of(page(new MessagingReader(keys)), changes),
+                    Observer.of(changed, waiting::onError))::close);
+            return awaited.whenComplete((_, _) -> waitingPulls.remove(waiting));
+        }
+
+        @Override
+        public void onNext(RemotingReply reply) {
+            awaited.complete(reply);
+        }
+
+        @Override
+        public void onError(Throwable cause) {
+            awaited.completeExceptionally(cause);
+        }
+
+        @Override
+        public void onCompleted() {}
+    }
+}

@@ -1,0 +1,295 @@
+package io.althing.protocol.rocketmq.classic;
+
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.MessagingOperation;
+import io.althing.feature.messaging.state.MessagingOperation.Publish;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.MessagingRefusal;
+import io.althing.feature.messaging.state.MessagingResponse.Published;
+import io.althing.feature.messaging.state.MessagingResponse.Result;
+import io.althing.feature.messaging.state.OffsetOperation;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.Position;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.node.ClockStatus;
+import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.protocol.rocketmq.remoting.ClassicMessages;
+import io.althing.protocol.rocketmq.remoting.ClassicMessages.Sent;
+import io.althing.protocol.rocketmq.remoting.ClassicNames;
+import io.althing.protocol.rocketmq.remoting.ClassicProperties;
+import io.althing.protocol.rocketmq.remoting.PhysicalOffset;
+import io.althing.protocol.rocketmq.remoting.RemotingFrame;
+import io.althing.protocol.rocketmq.remoting.RemotingReply;
+import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import io.althing.protocol.rocketmq.remoting.RemotingResult;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Messages of classic clients: those that producers send, and those that consumers send back.
+final class ClassicSends {
+    /// The long names of the fields `a`, `b` and so on.
+    private static final List<String> FIELDS = List.of(
+            "producerGroup",
+            "topic",
+            "defaultTopic",
+            "defaultTopicQueueNums",
+            "queueId",
+            "sysFlag",
+            "bornTimestamp",
+            "flag",
+            "properties",
+            "reconsumeTimes",
+            "unitMode",
+            "maxReconsumeTimes",
+            "batch");
+
+    private static final int RETRIES_DEFAULT = 16;
+    private static final int FIRST_RETRY_LEVEL = 3;
+    private static final int CHECK_AFTER_SECONDS = 6;
+    private static final int TRANSACTION_BITS = 59;
+    private static final int COMMIT = 8;
+    private static final int ROLL_BACK = 12;
+
+    private final Member member;
+    private final MessagingAccess access;
+    private final boolean createsTopics;
+
+    ClassicSends(ProtocolContext context, boolean createsTopics) {
+        this.member = context.member();
+        this.access = MessagingAccess.of(context);
+        this.createsTopics = createsTopics;
+    }
+
+    CompletableFuture<RemotingReply> send(ClassicCall given, RemotingRequest type) {
+        var request = type == RemotingRequest.SEND ? given.request() : withLongNames(given.request());
+        var call = new ClassicCall(request, given.caller(), given.connection());
+        String topic = ClassicNames.topic(request);
+        String group = ClassicNames.groupOfRetries(topic);
+        var permission = group == null ? MessagingAccess.toSend(topic) : ClassicCall.toConsumeAs(group);
+        if (!access.may(call.caller(), permission)) {
+            // Nothing is decompressed without the permission, which another member may just have granted.
+            access.read(call.caller(), permission, _ -> true).join();
+        }
+        if (type == RemotingRequest.SEND_BATCH || Boolean.parseBoolean(request.text("batch", ""))) {
+            return sendBatch(call, topic);
+        }
+        Sent sent = ClassicMessages.read(request);
+        if (group != null) {
+            return sendRetry(call, group, sent);
+        }
+        if (Boolean.parseBoolean(sent.properties().get(ClassicProperties.IS_TRANSACTIONAL))) {
+            return prepare(call, topic, sent);
+        }
+        long deliverAtMillis = deliverAtMillis(sent);
+        var publish = new Publish(topic, List.of(sent.message()), "", 0, deliverAtMillis);
+        return publish(call, topic, List.of(deliverAtMillis == 0 ? publish.inQueue(queue(request)) : publish));
+    }
+
+    private static RemotingFrame withLongNames(RemotingFrame request) {
+        var fields = new HashMap<String, String>();
+        for (int i = 0; i < FIELDS.size(); i++) {
+            if (request.fields().get(String.valueOf((char) ('a' + i))) instanceof String value) {
+                fields.put(FIELDS.get(i), value);
+            }
+        }
+        return request.withFields(fields);
+    }
+
+    private static @Nullable Integer queue(RemotingFrame request) {
+        int queue = request.integer("queueId", -1);
+        return queue < 0 ? null : queue;
+    }
+
+    private CompletableFuture<RemotingReply> sendBatch(ClassicCall call, String topic) {
+        var batch = ClassicMessages.readBatch(call.request());
+        if (batch.stream().anyMatch(each -> deliverAtMillis(each) != 0)) {
+            throw RemotingResult.BAD_MESSAGE.because("a batch has no delayed messages: send them one by one");
+        }
+        return publish(
+                call,
+                topic,
+                batch.stream()
+                        .map(Sent::message)
+                        .gather(Gatherers.windowFixed(Publish.MESSAGES_MAX))
+                        .map(part -> new Publish(topic, part, "", 0, 0).inQueue(queue(call.request())))
+                        .toList());
+    }
+
+    /// Returns 0 for at once.
+    private long deliverAtMillis(Sent sent) {
+        var properties = sent.properties();
+        ClockStatus now = member.clockStatus();
+        long level = ClassicProperties.number(properties, "DELAY", 0);
+        // Beyond a year, a delay is refused later.
+        long delayMax = 2 * Publish.DELAY_MILLIS_MAX;
+        long seconds = Math.clamp(ClassicProperties.number(properties, "TIMER_DELAY_SEC", 0), 0, delayMax);
+        long delayMillis = level > 0
+                ? ClassicProperties.delayMillis(level)
+                : Math.clamp(ClassicProperties.number(properties, "TIMER_DELAY_MS", 1_000 * seconds), 0, delayMax);
+        long atMillis = Math.max(0, ClassicProperties.number(properties, "TIMER_DELIVER_MS", 0));
+        return delayMillis > 0
+                ? now.clusterMillis() + delayMillis
+                : now.toClusterMillis(atMillis, sent.message().bornMillis());
+    }
+
+    private CompletableFuture<RemotingReply> publish(ClassicCall call, String topic, List<Publish> parts) {
+        return write(call, topic, parts.toArray(MessagingOperation[]::new)).thenApply(results -> {
+            var positions = results.stream()
+                    .flatMap(result -> ((Published) result).positions().stream())
+                    .toList();
+            // A message for later has no position yet.
+            return positions.isEmpty()
+                    ? sent(call, List.of(new PhysicalOffset(0)), noPosition(call))
+                    : sent(
+                            call,
+                            positions.stream()
+                                    .map(each -> PhysicalOffset.of(topic, each))
+                                    .toList(),
+                            positions.getFirst());
+        });
+    }
+
+    /// Creates the topic first, if it is missing and the member does that.
+    private CompletableFuture<List<Result>> write(ClassicCall call, String topic, MessagingOperation... operations) {
+        if (createsTopics && !ConsumerGroup.isDeadLetters(topic) && isMissing(call, topic)) {
+            int queues = Math.clamp(call.request().integer("defaultTopicQueueNums", 1), 1, Topic.QUEUES_MAX);
+            var save = new MessagingOperation.SaveTopic(Topic.of(topic, TopicType.ANY, queues), true);
+            try {
+                // The later messages of this connection wait, so they keep their order.
+                access.send(call.caller(), save).join();
+            } catch (CompletionException e) {
+                if (!GrpcErrors.hasReason(e, MessagingRefusal.EXISTS)) {
+                    throw e;
+                }
+            }
+        }
+        return access.send(call.caller(), operations);
+    }
+
+    private boolean isMissing(ClassicCall call, String topic) {
+        Function<MessagingReader, Boolean> isMissing = reader -> reader.topic(topic) == null;
+        return access.readNow(isMissing)
+                && access.read(call.caller(), isMissing).join();
+    }
+
+    private static Position noPosition(ClassicCall call) {
+        return new Position(Math.max(0, call.request().integer("queueId", 0)), 0);
+    }
+
+    private static RemotingReply sent(ClassicCall call, List<PhysicalOffset> numbers, Position first) {
+        var broker = call.connection().localAddress();
+        return RemotingReply.of(Map.of(
+                "msgId", numbers.stream().map(each -> each.messageId(broker)).collect(Collectors.joining(",")),
+                "queueId", Integer.toString(first.queue()),
+                "queueOffset", Long.toString(first.offset())));
+    }
+
+    private CompletableFuture<RemotingReply> prepare(ClassicCall call, String topic, Sent sent) {
+        String group = sent.properties()
+                .getOrDefault(ClassicProperties.PRODUCER_GROUP, call.request().text("producerGroup"));
+        var producer = ClassicProducer.register(call, group, access);
+        long seconds =
+                ClassicProperties.number(sent.properties(), "CHECK_IMMUNITY_TIME_IN_SECONDS", CHECK_AFTER_SECONDS);
+        var number = new PhysicalOffset(member.randomId() & (1L << TRANSACTION_BITS) - 1);
+        var prepare = new MessagingOperation.Prepare(
+                ClassicProducer.transactionId(number.value()),
+                topic,
+                sent.message(),
+                1_000L * Math.clamp(seconds, 1, Integer.MAX_VALUE),
+                producer.clientId());
+        return write(call, topic, prepare).thenApply(_ -> sent(call, List.of(number), noPosition(call)));
+    }
+
+    /// If this fails, the producer group is asked later.
+    CompletableFuture<RemotingReply> endTransaction(ClassicCall call) {
+        int decision = call.request().integer("commitOrRollback");
+        String id = ClassicProducer.transactionId(call.request().number("commitLogOffset"));
+        return decision == COMMIT || decision == ROLL_BACK
+                ? access.send(call.caller(), new MessagingOperation.EndPrepared(id, decision == COMMIT))
+                        .thenApply(_ -> RemotingReply.OK)
+                : CompletableFuture.completedFuture(RemotingReply.OK);
+    }
+
+    /// Orderly consumers send their dead letters this way, and others do if [#sendBack] has failed.
+    private CompletableFuture<RemotingReply> sendRetry(ClassicCall call, String group, Sent sent) {
+        String original = sent.properties().get(ClassicProperties.RETRY_TOPIC);
+        if (original == null) {
+            throw RemotingResult.BAD_MESSAGE.because("only consumers send to the topic of their retries");
+        }
+        int retries = call.request().integer("reconsumeTimes", 0);
+        long level = ClassicProperties.number(sent.properties(), "DELAY", FIRST_RETRY_LEVEL);
+        int retriesMax = call.request().integer("maxReconsumeTimes", RETRIES_DEFAULT);
+        // A consumer that holds a queue has used its retries itself.
+        boolean isDead = retries > retriesMax || retries == retriesMax && isOrderly(call, group);
+        var back = new OffsetOperation.SendBack(
+                group,
+                ClassicNames.topic(original),
+                sent.message(),
+                retries,
+                isDead ? -1 : ClassicProperties.delayMillis(level));
+        return access.send(call.caller(), back)
+                .thenApply(_ -> sent(call, List.of(new PhysicalOffset(0)), noPosition(call)));
+    }
+
+    private static boolean isOrderly(ClassicCall call, String group) {
+        return call.connection().groups.get(group) instanceof GroupSession session && session.isOrderly;
+    }
+
+    CompletableFuture<RemotingReply> sendBack(ClassicCall call) {
+        var request = call.request();
+        String group = request.text("group");
+        var physical = new PhysicalOffset(request.number("offset"));
+        String topic = topicOf(call, group, physical);
+        int level = request.integer("delayLevel", 0);
+        int retriesMax = request.integer("maxReconsumeTimes", RETRIES_DEFAULT);
+        var found = access.read(call.caller(), ClassicCall.toRead(topic), reader -> {
+                    ClassicCall.queue(reader, topic, physical.queue());
+                    return reader.messages(topic, physical.queue(), physical.offset(), 1, 1);
+                })
+                .join();
+        if (found.isEmpty() || found.getFirst().position().offset() != physical.offset()) {
+            // The client then sends its own copy.
+            throw RemotingResult.ERROR.because("the topic " + topic + " does not keep this message any more");
+        }
+        Message message = found.getFirst().message();
+        boolean isRetry = topic.equals(ConsumerGroup.retries(group));
+        int retries = isRetry ? Math.clamp(ClassicMessages.retries(message), 0, Integer.MAX_VALUE - 1) : 0;
+        boolean isDead = level < 0 || retries >= (retriesMax < 0 ? RETRIES_DEFAULT : retriesMax);
+        var back = new OffsetOperation.SendBack(
+                group,
+                isRetry ? message.properties().getOrDefault(Message.ORIGINAL_TOPIC, topic) : topic,
+                message.withoutOrigin(),
+                retries + 1,
+                isDead ? -1 : ClassicProperties.delayMillis(level == 0 ? (long) FIRST_RETRY_LEVEL + retries : level));
+        return access.send(call.caller(), back).thenApply(_ -> RemotingReply.OK);
+    }
+
+    /// A request names the topic that the message was first sent to; old clients name none.
+    private static String topicOf(ClassicCall call, String group, PhysicalOffset physical) {
+        String named = call.request().text("originTopic", "");
+        var session = call.connection().groups.get(group);
+        var subscribed = session == null ? Set.<String>of() : session.topics();
+        var candidates = named.isEmpty() ? subscribed : Set.of(ClassicNames.topic(named));
+        var topics = Stream.concat(candidates.stream(), Stream.of(ConsumerGroup.retries(group)))
+                .filter(physical::canBeIn)
+                .distinct()
+                .toList();
+        if (topics.size() != 1) {
+            throw RemotingResult.ERROR.because("the offset " + physical.value() + " names no message of this group");
+        }
+        return topics.getFirst();
+    }
+}

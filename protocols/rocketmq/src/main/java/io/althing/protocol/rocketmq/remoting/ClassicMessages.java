@@ -1,0 +1,187 @@
+package io.althing.protocol.rocketmq.remoting;
+
+import io.althing.feature.messaging.state.MessagingRequest;
+import io.althing.feature.messaging.state.model.Message;
+import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.store.data.Bytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.InflaterInputStream;
+
+/// Translates the messages of classic clients.
+public final class ClassicMessages {
+    private static final String FLAG = "rocketmq.flag";
+    private static final int MAGIC = 0xDAA320A7;
+    private static final int MAGIC_OF_LONG_TOPIC = 0xDAA320AB;
+    private static final int COMPRESSED = 1;
+    private static final int METHOD_SHIFT = 8;
+    private static final int LZ4 = 1;
+    private static final int ZSTD = 2;
+
+    /// A message as a producer has sent it.
+    ///
+    /// @param properties with those that say how to send it
+    public record Sent(Message message, SortedMap<String, String> properties) {}
+
+    private ClassicMessages() {}
+
+    /// Reads the only message of a request. Authorise the request first: it may be decompressed.
+    public static Sent read(RemotingFrame request) {
+        int flags = request.integer("sysFlag", 0);
+        Bytes body = (flags & COMPRESSED) == 0 ? request.body() : inflate(request.body(), flags >> METHOD_SHIFT & 7);
+        return sent(request, request.text("properties", ""), request.integer("flag", 0), body);
+    }
+
+    public static List<Sent> readBatch(RemotingFrame request) {
+        var all = new ArrayList<Sent>();
+        ByteBuf in = Unpooled.wrappedBuffer(request.body().array());
+        try {
+            while (in.isReadable()) {
+                if (all.size() == MessagingRequest.MESSAGES_MAX) {
+                    throw RemotingResult.BAD_MESSAGE.because(
+                            "a batch has at most " + MessagingRequest.MESSAGES_MAX + " messages: split it");
+                }
+                int flag = in.skipBytes(3 * Integer.BYTES).readInt();
+                var body = Bytes.wrap(ByteBufUtil.getBytes(in.readSlice(in.readInt())));
+                String properties = in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
+                all.add(sent(request, properties, flag, body));
+            }
+        } catch (IndexOutOfBoundsException | IllegalArgumentException _) {
+            throw RemotingResult.BAD_MESSAGE.because("the batch is not in RocketMQ's format");
+        }
+        if (all.isEmpty()) {
+            throw RemotingResult.BAD_MESSAGE.because("the batch has no message");
+        }
+        return all;
+    }
+
+    private static Sent sent(RemotingFrame request, String text, int flag, Bytes body) {
+        var given = ClassicProperties.parse(text);
+        var stored = new TreeMap<>(given);
+        stored.keySet().removeAll(ClassicProperties.NOT_STORED);
+        if (flag != 0) {
+            stored.put(FLAG, Integer.toString(flag));
+        }
+        var message = new Message(
+                given.getOrDefault(ClassicProperties.ID, ""),
+                given.getOrDefault(ClassicProperties.ORDER_KEY, ""),
+                given.getOrDefault(ClassicProperties.TAG, ""),
+                Stream.of(given.getOrDefault(ClassicProperties.KEYS, "").split(" "))
+                        .filter(key -> !key.isEmpty())
+                        .toList(),
+                stored,
+                body,
+                request.number("bornTimestamp", 0));
+        try {
+            message.validate();
+        } catch (IllegalArgumentException e) {
+            throw RemotingResult.BAD_MESSAGE.because(String.valueOf(e.getMessage()));
+        }
+        return new Sent(message, given);
+    }
+
+    /// Other clients could not read a compressed body.
+    private static Bytes inflate(Bytes body, int method) {
+        if (method == LZ4 || method == ZSTD) {
+            throw RemotingResult.BAD_MESSAGE.because("bodies in LZ4 or zstd are not supported: use the producer's"
+                    + " default, rocketmq.message.compressType=ZLIB");
+        }
+        try (var in = new InflaterInputStream(new ByteArrayInputStream(body.array()))) {
+            byte[] plain = in.readNBytes(Message.LARGE_BODY_BYTES_MAX + 1);
+            if (plain.length > Message.LARGE_BODY_BYTES_MAX) {
+                throw RemotingResult.BAD_MESSAGE.because("the body of a message can have "
+                        + Message.LARGE_BODY_BYTES_MAX + " bytes when it is decompressed");
+            }
+            return Bytes.wrap(plain);
+        } catch (IOException e) {
+            throw RemotingResult.BAD_MESSAGE.because("the body is not in zlib: " + e.getMessage());
+        }
+    }
+
+    /// Returns how often a message was sent back.
+    public static int retries(Message message) {
+        return integer(message, Message.RETRIES);
+    }
+
+    /// Senders with other protocols can set any property.
+    private static int integer(Message message, String name) {
+        try {
+            return Integer.parseInt(message.properties().getOrDefault(name, "0"));
+        } catch (NumberFormatException _) {
+            return 0;
+        }
+    }
+
+    /// Writes a message as consumers get it.
+    ///
+    /// @param more properties of this delivery
+    public static void write(
+            ByteBuf out,
+            String topic,
+            StoredMessage stored,
+            PhysicalOffset physical,
+            InetSocketAddress broker,
+            Map<String, String> more) {
+        Message message = stored.message();
+        byte[] name = ClassicNames.ofTopic(topic).getBytes(StandardCharsets.UTF_8);
+        boolean isLong = name.length > Byte.MAX_VALUE;
+        var checksum = new CRC32();
+        checksum.update(message.body().array());
+        int start = out.writerIndex();
+        out.writeInt(0).writeInt(isLong ? MAGIC_OF_LONG_TOPIC : MAGIC);
+        out.writeInt((int) checksum.getValue() & Integer.MAX_VALUE);
+        out.writeInt(stored.position().queue()).writeInt(integer(message, FLAG));
+        out.writeLong(stored.position().offset()).writeLong(physical.value()).writeInt(0);
+        out.writeLong(message.bornMillis()).writeLong(0);
+        out.writeLong(stored.storedMillis()).writeLong(host(broker));
+        out.writeInt(retries(message)).writeLong(0);
+        out.writeInt(message.body().length()).writeBytes(message.body().array());
+        (isLong ? out.writeShort(name.length) : out.writeByte(name.length)).writeBytes(name);
+        byte[] properties = ClassicProperties.format(properties(message, more));
+        out.writeShort(properties.length).writeBytes(properties);
+        out.setInt(start, out.writerIndex() - start);
+    }
+
+    /// Those that clients need come first.
+    private static Map<String, String> properties(Message message, Map<String, String> more) {
+        var all = new LinkedHashMap<>(more);
+        all.put(ClassicProperties.ID, message.id());
+        all.put(ClassicProperties.TAG, message.tag());
+        all.put(ClassicProperties.ORDER_KEY, message.orderKey());
+        if (message.properties().get(Message.ORIGINAL_TOPIC) instanceof String original) {
+            all.put(ClassicProperties.RETRY_TOPIC, ClassicNames.ofTopic(original));
+            all.put("ORIGIN_MESSAGE_ID", message.id());
+        }
+        all.put(ClassicProperties.KEYS, String.join(" ", message.keys()));
+        all.values().removeIf(String::isEmpty);
+        message.properties().forEach((name, value) -> {
+            if (!ClassicProperties.NOT_STORED.contains(name) && !name.equals(FLAG)) {
+                all.putIfAbsent(name, value);
+            }
+        });
+        return all;
+    }
+
+    /// Returns an address and its port in 8 bytes. Old clients know no IPv6: such an address is 0.
+    static long host(InetSocketAddress address) {
+        int ip = address.getAddress() instanceof Inet4Address known
+                ? ByteBuffer.wrap(known.getAddress()).getInt()
+                : 0;
+        return (long) ip << Integer.SIZE | address.getPort();
+    }
+}

@@ -1,0 +1,71 @@
+package io.althing.protocol.rocketmq.remoting;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.althing.platform.expansion.Expansion;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// JSON as RocketMQ has it: the keys of a map can be objects. What cannot be read throws an
+/// [IllegalArgumentException].
+public final class RemotingJson {
+    private RemotingJson() {}
+
+    /// @param value a map, a collection, a text, a number or a boolean
+    public static String write(Object value) {
+        return switch (value) {
+            case Map<?, ?> map ->
+                map.entrySet().stream()
+                        .map(each -> write(each.getKey()) + ":" + write(each.getValue()))
+                        .collect(Collectors.joining(",", "{", "}"));
+            case Collection<?> list ->
+                list.stream().map(RemotingJson::write).collect(Collectors.joining(",", "[", "]"));
+            case String text -> new JsonPrimitive(text).toString();
+            default -> value.toString();
+        };
+    }
+
+    public static JsonObject read(byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        new Expansion().countJson(text);
+        try {
+            if (JsonParser.parseString(text) instanceof JsonObject object) {
+                return object;
+            }
+        } catch (JsonParseException _) {
+            // Reported below.
+        }
+        throw new IllegalArgumentException("the request needs an object in JSON");
+    }
+
+    /// Returns an empty text if the field is missing.
+    public static String text(JsonObject object, String name) {
+        return object.get(name) instanceof JsonPrimitive value ? value.getAsString() : "";
+    }
+
+    public static long number(JsonObject object, String name, long otherwise) {
+        String text = text(object, name);
+        return text.isEmpty() ? otherwise : Long.parseLong(text);
+    }
+
+    /// Returns an empty object if the field is missing.
+    public static JsonObject object(JsonObject object, String name) {
+        return object.get(name) instanceof JsonObject value ? value : new JsonObject();
+    }
+
+    /// Returns no objects if the field is missing.
+    public static List<JsonObject> objects(JsonObject object, String name) {
+        List<JsonElement> all = object.get(name) instanceof JsonArray array ? array.asList() : List.of();
+        return all.stream()
+                .filter(JsonElement::isJsonObject)
+                .map(JsonElement::getAsJsonObject)
+                .toList();
+    }
+}

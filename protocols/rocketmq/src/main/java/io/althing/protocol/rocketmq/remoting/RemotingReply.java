@@ -1,0 +1,24 @@
+package io.althing.protocol.rocketmq.remoting;
+
+import io.althing.store.data.Bytes;
+import java.util.Map;
+
+/// What a response says.
+///
+/// @param remark for people; empty for none
+public record RemotingReply(RemotingResult result, String remark, Map<String, String> fields, Bytes body) {
+    public static final RemotingReply OK = of(Map.of());
+
+    public static RemotingReply of(Map<String, String> fields) {
+        return new RemotingReply(RemotingResult.OK, "", fields, Bytes.EMPTY);
+    }
+
+    public static RemotingReply ofOffset(long offset) {
+        return of(Map.of("offset", Long.toString(offset)));
+    }
+
+    /// @param value maps, lists, texts and numbers: see [RemotingJson#write]
+    public static RemotingReply ofJson(Object value) {
+        return new RemotingReply(RemotingResult.OK, "", Map.of(), Bytes.utf8(RemotingJson.write(value)));
+    }
+}

@@ -1,0 +1,79 @@
+package io.althing.protocol.rocketmq.remoting;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The requests that are served, with their codes.
+public enum RemotingRequest {
+    SEND(10),
+    PULL(11),
+    READ_OFFSET(14),
+    COMMIT_OFFSET(15),
+    SAVE_TOPIC(17),
+    TOPIC_SETTINGS(21),
+    BROKER_INFO(28),
+    OFFSET_AT_TIME(29),
+    LAST_OFFSET(30),
+    FIRST_OFFSET(31),
+    FIRST_TIME(32),
+    HEARTBEAT(34),
+    LEAVE(35),
+    SEND_BACK(36),
+    END_TRANSACTION(37),
+    GROUP_MEMBERS(38),
+    LOCK_QUEUES(41),
+    UNLOCK_QUEUES(42),
+    CHECK_FILTER(46),
+    NAME_SERVER_VALUE(101),
+    ROUTE(105),
+    CLUSTERS(106),
+    SAVE_GROUP(200),
+    GROUP_SETTINGS(201),
+    TOPIC_STATUS(202),
+    GROUP_CONNECTIONS(203),
+    TOPICS(206),
+    DELETE_GROUP(207),
+    GROUP_PROGRESS(208),
+    DELETE_TOPIC(215),
+    DELETE_ROUTE(216),
+    RESET_OFFSETS(222),
+    TOPICS_OF_CLUSTER(224),
+    GROUPS_OF_TOPIC(300),
+    SEND_SHORT(310),
+    SEND_BATCH(320),
+    TOPICS_OF_GROUP(343),
+    ONE_TOPIC(351),
+    ONE_GROUP(352),
+    LITE_PULL(361);
+
+    /// To a client: it is asked about a transaction.
+    public static final int CHECK_TRANSACTION = 39;
+
+    /// To a client: its group has other members.
+    public static final int MEMBERS_CHANGED = 40;
+
+    private static final Map<Integer, RemotingRequest> BY_CODE =
+            Stream.of(values()).collect(Collectors.toMap(each -> each.code, each -> each));
+
+    public final int code;
+
+    RemotingRequest(int code) {
+        this.code = code;
+    }
+
+    /// Throws [RemotingResult#UNSUPPORTED] for a request that is not served.
+    public static RemotingRequest of(int code) {
+        if (BY_CODE.get(code) instanceof RemotingRequest request) {
+            return request;
+        }
+        throw RemotingResult.UNSUPPORTED.because("Althing does not serve RocketMQ's request " + code + ": "
+                + switch (code) {
+                    case 12, 33 -> "messages are not found by key or id; read them with ctl topic, or by offset";
+                    case 324, 325 -> "request-reply is absent; send the reply to a topic";
+                    case 370 -> "recall delayed messages with the gRPC client";
+                    case 400, 401, 200_050 -> "the mode POP is absent; use the gRPC client";
+                    default -> "see \"What is absent\" in docs/move-from/rocketmq.md";
+                });
+    }
+}
