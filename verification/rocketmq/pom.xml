@@ -138,11 +138,6 @@
                   <artifactId>fastjson</artifactId>
                   <version>1.2.83</version>
                 </artifactItem>
-                <artifactItem>
-                  <groupId>io.netty</groupId>
-                  <artifactId>netty-all</artifactId>
-                  <version>4.0.42.Final</version>
-                </artifactItem>
               </artifactItems>
             </configuration>
           </execution>

@@ -2,7 +2,14 @@
 const { Consumer, Message, Producer } = require('ali-ons');
 
 const [nameServers, topic] = process.argv.slice(2);
-const options = { httpclient: {}, nameSrv: nameServers.split(';'), accessKeyId: 'none', accessKeySecret: 'none' };
+const options = {
+  httpclient: {},
+  nameSrv: nameServers.split(';'),
+  accessKeyId: 'none',
+  accessKeySecret: 'none',
+  heartbeatBrokerInterval: 500,
+  rebalanceInterval: 500,
+};
 
 async function main() {
   const producer = new Producer({ ...options, producerGroup: topic, sendMsgTimeout: 30000 });

@@ -6,6 +6,7 @@ import io.althing.cli.migrate.apollo.ApolloMigration;
 import io.althing.cli.migrate.consul.ConsulMigration;
 import io.althing.cli.migrate.nacos.NacosMigration;
 import io.althing.cli.migrate.redis.RedisMigration;
+import io.althing.cli.migrate.rocketmq.RocketMqMigration;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.zookeeper.ZooKeeperMigration;
 import picocli.CommandLine;
@@ -21,6 +22,7 @@ final class MigrateCommands {
                 new ConsulMigration(terminal),
                 new NacosMigration(terminal),
                 new ApolloMigration(terminal),
+                new RocketMqMigration(terminal),
                 new RedisMigration(terminal));
         from.getCommandSpec()
                 .name("from")

@@ -12,6 +12,7 @@ import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import io.althing.client.tasks.Incarnation;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,13 @@ public final class AtomicChanges {
 
     public AtomicChanges publish(String topic, NewMessage... messages) {
         request.addMessages(topics.request(topic, List.of(messages)));
+        return this;
+    }
+
+    /// Sends a message that is delivered at a time, at most a year ahead.
+    public AtomicChanges publishAt(String topic, Instant time, NewMessage message) {
+        request.addMessages(
+                topics.request(topic, List.of(message)).toBuilder().setDeliverAtMillis(time.toEpochMilli()));
         return this;
     }
 

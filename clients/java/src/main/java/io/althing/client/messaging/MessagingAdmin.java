@@ -202,6 +202,17 @@ public final class MessagingAdmin {
         return change(MessagingGrpc.getSeekMethod(), request);
     }
 
+    /// Lets a group continue at offsets. Completes with the revision; refused if the group does not exist.
+    ///
+    /// @param offsets of the queues 0, 1 and so on, at least one; one beyond the end of its queue is the end
+    public Answer<Long> seekOffsets(String topic, String group, List<Long> offsets) {
+        SeekRequest.Builder request = SeekRequest.newBuilder().setTopic(topic).setGroup(group);
+        for (int queue = 0; queue < offsets.size(); queue++) {
+            request.addOffsetsBuilder().setQueue(queue).setOffset(offsets.get(queue));
+        }
+        return change(MessagingGrpc.getSeekMethod(), request.build());
+    }
+
     /// Delivers dead letters to their group again.
     ///
     /// @param topic that they were sent to

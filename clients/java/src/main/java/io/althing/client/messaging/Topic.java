@@ -71,6 +71,21 @@ public final class Topic {
                         response.getScheduled()));
     }
 
+    /// Sends messages to one queue, in this order. A body can have 4 MiB, if the members' `--max-request-bytes`
+    /// allows that. Completes with their offsets; with none if the request had to be repeated.
+    ///
+    /// @param queue from 0; refused if the topic has no such queue
+    public Answer<List<Long>> publishTo(int queue, List<NewMessage> messages) {
+        PublishRequest request =
+                topics.request(name, messages).toBuilder().setQueue(queue).build();
+        return rpc().ask(MessagingGrpc.getPublishMethod(), request, RetryMode.DEDUPLICATED, response -> {
+            rpc().meter().sent(name, messages.size());
+            return response.getPositionsList().stream()
+                    .map(each -> each.getOffset())
+                    .toList();
+        });
+    }
+
     private <T> Answer<T> publish(
             long deliverAtMillis, List<NewMessage> messages, Function<PublishResponse, T> result) {
         PublishRequest request = topics.request(name, messages).toBuilder()

@@ -124,8 +124,9 @@ public final class WriteQueue {
         var request = WriteRequest.of(
                 commands, modules, isDeferred, deadlineNanos, replies, nodeMetrics.writeLatencyMetrics.newListener());
         boolean isTooLarge = false;
-        for (byte[] each : request.commands()) {
-            isTooLarge |= each.length > commandMaxBytes;
+        for (int i = 0; i < commands.size(); i++) {
+            int bytes = request.commands().get(i).length;
+            isTooLarge |= bytes > commandMaxBytes && bytes > WriteRequest.guaranteedBytes(commands.get(i), modules);
         }
         // Only for a core thread that does not keep up: it refuses the senders of floods before this.
         boolean isFull = waitingBytes.get() >= waitingBytesMax;

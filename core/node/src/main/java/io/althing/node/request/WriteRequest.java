@@ -129,6 +129,14 @@ record WriteRequest(
         };
     }
 
+    /// See [StateMachineModule#guaranteedRequestBytes].
+    static int guaranteedBytes(Command command, StateMachineModules modules) {
+        return command.unwrap() instanceof Command.ModuleRequest request
+                        && modules.find(request.module()) instanceof StateMachineModule module
+                ? module.guaranteedRequestBytes()
+                : 0;
+    }
+
     /// Returns what commands cost, in bytes.
     static long costOf(int commands, long sizeBytes) {
         return sizeBytes + (long) commands * COMMAND_COST;

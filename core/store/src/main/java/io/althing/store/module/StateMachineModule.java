@@ -37,6 +37,12 @@ public interface StateMachineModule {
         return WorkClass.ORDINARY;
     }
 
+    /// Returns how large a request may be even if the member's limit for commands is lower: for clients that
+    /// cannot split what they send. At most 10 MiB.
+    default int guaranteedRequestBytes() {
+        return 0;
+    }
+
     /// Applies a request, or refuses it: the response says why, and nothing has changed. After
     /// an exception the store takes the changes back, refuses the request and reports a defect.
     ///

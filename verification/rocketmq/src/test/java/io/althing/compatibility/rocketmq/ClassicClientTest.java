@@ -16,6 +16,8 @@ import java.io.File;
 import java.io.PrintStream;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.net.URI;
+import java.net.URL;
 import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,8 +28,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.net.URL;
-import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -40,6 +40,7 @@ import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
 import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.utils.MessageUtil;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.exception.RemotingException;
 import org.apache.rocketmq.tools.command.MQAdminStartup;
@@ -70,7 +71,8 @@ class ClassicClientTest {
     }
 
     @AfterEach
-    void stopClients() {
+    void stopClients(org.junit.jupiter.api.TestInfo info) {
+        System.out.println("TIMING " + java.time.LocalTime.now(java.time.ZoneOffset.UTC) + info.getDisplayName());
         clients.close();
         althing.close();
     }
@@ -116,8 +118,9 @@ class ClassicClientTest {
                 path.add(jar.toUri().toURL());
             }
         }
+        // Its own Netty does not start on this JDK, so it gets that of the server.
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
-            if (!Path.of(entry).getFileName().toString().matches("(rocketmq|netty|fastjson).*")) {
+            if (!Path.of(entry).getFileName().toString().matches("(rocketmq|fastjson).*")) {
                 path.add(Path.of(entry).toUri().toURL());
             }
         }
@@ -144,6 +147,19 @@ class ClassicClientTest {
         assertThat(consumer.poll(LONG.toMillis()))
                 .extracting(ClassicClients::body)
                 .containsExactly("b");
+    }
+
+    @Test
+    void aRequestGetsItsReplyFromAConsumerAtAnotherMember() throws Exception {
+        var asking = clients.producer("questions", 1);
+        var answering = clients.start(new DefaultMQProducer("answers"));
+        var received = clients.listen("answers", "questions", "*");
+        var reply = new FutureTask<>(() -> asking.request(message("questions", "ping"), LONG.toMillis()));
+        Thread.ofVirtual().start(reply);
+
+        answering.send(MessageUtil.createReplyMessage(take(received, 1).getFirst(), "pong".getBytes(UTF_8)));
+
+        assertThat(ClassicClients.body(reply.get())).isEqualTo("pong");
     }
 
     private List<Long> offsets(String topic) {

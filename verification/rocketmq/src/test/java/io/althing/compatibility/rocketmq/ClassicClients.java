@@ -1,18 +1,18 @@
 package io.althing.compatibility.rocketmq;
 
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -58,7 +58,8 @@ final class ClassicClients implements AutoCloseable {
                 .filter(method -> method.getName().equals("createTopic"))
                 .min(Comparator.comparing(method -> method.getParameterCount()))
                 .orElseThrow();
-        create.invoke(producer, Arrays.copyOf(new Object[] {"DefaultCluster", topic, queues}, create.getParameterCount()));
+        create.invoke(
+                producer, Arrays.copyOf(new Object[] {"DefaultCluster", topic, queues}, create.getParameterCount()));
         return producer;
     }
 

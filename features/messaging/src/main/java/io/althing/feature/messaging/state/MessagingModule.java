@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.state;
 
+import io.althing.feature.messaging.state.model.Message;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SCHEDULED;
@@ -156,6 +157,12 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
             }
         }
         return WorkClass.ORDINARY;
+    }
+
+    /// The largest body, with its properties and names.
+    @Override
+    public int guaranteedRequestBytes() {
+        return Message.LARGE_BODY_BYTES_MAX + (256 << 10);
     }
 
     @Override

@@ -74,7 +74,8 @@ public final class ClassicBroker {
             case CLUSTERS -> nameServer.clusters(call);
             case BROKER_INFO -> NameServer.brokerInfo();
             case NAME_SERVER_VALUE -> throw RemotingResult.NOT_FOUND.because("the name server keeps no values");
-            case SEND, SEND_SHORT, SEND_BATCH -> sends.send(call, type);
+            case DELETE_NAME_SERVER_VALUE -> CompletableFuture.completedFuture(RemotingReply.OK);
+            case SEND, SEND_SHORT, SEND_BATCH, REPLY, REPLY_SHORT -> sends.send(call, type);
             case END_TRANSACTION -> sends.endTransaction(call);
             case SEND_BACK -> sends.sendBack(call);
             case HEARTBEAT -> groups.heartbeat(call);

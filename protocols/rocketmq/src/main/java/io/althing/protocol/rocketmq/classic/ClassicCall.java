@@ -37,11 +37,10 @@ record ClassicCall(RemotingFrame request, Caller caller, ClassicConnection conne
     }
 
     /// Returns a topic for reads. That of retries is stored only with its first message, but consumers read it
-    /// from their start.
+    /// from their start. So is that of replies.
     static Topic topic(MessagingReader reader, String name) {
-        return ClassicNames.groupOfRetries(name) != null && reader.topic(name) == null
-                ? Topic.of(name, TopicType.ANY)
-                : reader.requireTopic(name);
+        boolean isImplied = ClassicNames.groupOfRetries(name) != null || name.equals(AwaitedReplies.TOPIC.name());
+        return isImplied && reader.topic(name) == null ? Topic.of(name, TopicType.ANY) : reader.requireTopic(name);
     }
 
     /// Refuses the request if there is no such queue.

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// The connection of a classic client. Its requests begin in their order, on a thread that may block, because
 /// signatures and decompression take milliseconds. Their responses leave in any order.
@@ -49,13 +50,17 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
 
     final Set<WaitingCall<?>> waitingPulls = ConcurrentHashMap.newKeySet();
     final ConsumerLease lease;
+    final Executor inOrder;
+
+    /// Null until a producer waits for a reply. For [#inOrder] only.
+    @Nullable
+    AwaitedReplies replies;
 
     /// Completes with the last write of an offset, which clients do not wait for.
     volatile CompletableFuture<?> lastCommit = CompletableFuture.completedFuture(null);
 
     private final ClassicBroker broker;
     private final ClientConnection client;
-    private final Executor inOrder;
 
     /// For the event loop only.
     private int open;
@@ -148,6 +153,9 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
     /// Runs after the last request has begun.
     private void closed() {
         broker.connections.remove(this);
+        if (replies != null) {
+            replies.close();
+        }
         waitingPulls.forEach(WaitingCall::cancel);
         groups.values().forEach(GroupSession::close);
         // The other consumers take over when the lease ends, and must find the last offsets.

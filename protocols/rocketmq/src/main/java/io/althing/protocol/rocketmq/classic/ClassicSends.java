@@ -63,18 +63,21 @@ final class ClassicSends {
     private static final int COMMIT = 8;
     private static final int ROLL_BACK = 12;
 
+    private final ProtocolContext context;
     private final Member member;
     private final MessagingAccess access;
     private final boolean createsTopics;
 
     ClassicSends(ProtocolContext context, boolean createsTopics) {
+        this.context = context;
         this.member = context.member();
         this.access = MessagingAccess.of(context);
         this.createsTopics = createsTopics;
     }
 
     CompletableFuture<RemotingReply> send(ClassicCall given, RemotingRequest type) {
-        var request = type == RemotingRequest.SEND ? given.request() : withLongNames(given.request());
+        boolean hasLongNames = type == RemotingRequest.SEND || type == RemotingRequest.REPLY;
+        var request = hasLongNames ? given.request() : withLongNames(given.request());
         var call = new ClassicCall(request, given.caller(), given.connection());
         String topic = ClassicNames.topic(request);
         String group = ClassicNames.groupOfRetries(topic);
@@ -89,6 +92,10 @@ final class ClassicSends {
         Sent sent = ClassicMessages.read(request);
         if (group != null) {
             return sendRetry(call, group, sent);
+        }
+        if (!topic.equals(AwaitedReplies.TOPIC.name())
+                && sent.properties().get(ClassicProperties.REPLY_TO) instanceof String client) {
+            AwaitedReplies.await(call, client, context);
         }
         if (Boolean.parseBoolean(sent.properties().get(ClassicProperties.IS_TRANSACTIONAL))) {
             return prepare(call, topic, sent);
@@ -164,9 +171,11 @@ final class ClassicSends {
 
     /// Creates the topic first, if it is missing and the member does that.
     private CompletableFuture<List<Result>> write(ClassicCall call, String topic, MessagingOperation... operations) {
-        if (createsTopics && !ConsumerGroup.isDeadLetters(topic) && isMissing(call, topic)) {
+        boolean isOfReplies = topic.equals(AwaitedReplies.TOPIC.name());
+        if ((createsTopics || isOfReplies) && !ConsumerGroup.isDeadLetters(topic) && isMissing(call, topic)) {
             int queues = Math.clamp(call.request().integer("defaultTopicQueueNums", 1), 1, Topic.QUEUES_MAX);
-            var save = new MessagingOperation.SaveTopic(Topic.of(topic, TopicType.ANY, queues), true);
+            var save = new MessagingOperation.SaveTopic(
+                    isOfReplies ? AwaitedReplies.TOPIC : Topic.of(topic, TopicType.ANY, queues), true);
             try {
                 // The later messages of this connection wait, so they keep their order.
                 access.send(call.caller(), save).join();

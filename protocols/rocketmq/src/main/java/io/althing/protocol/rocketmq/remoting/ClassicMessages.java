@@ -157,6 +157,11 @@ public final class ClassicMessages {
         out.setInt(start, out.writerIndex() - start);
     }
 
+    /// Returns all properties of a message as one text.
+    public static String propertiesOf(Message message) {
+        return new String(ClassicProperties.format(properties(message, Map.of())), StandardCharsets.UTF_8);
+    }
+
     /// Those that clients need come first.
     private static Map<String, String> properties(Message message, Map<String, String> more) {
         var all = new LinkedHashMap<>(more);
@@ -168,6 +173,10 @@ public final class ClassicMessages {
             all.put("ORIGIN_MESSAGE_ID", message.id());
         }
         all.put(ClassicProperties.KEYS, String.join(" ", message.keys()));
+        if (message.properties().containsKey(ClassicProperties.REPLY_TO)) {
+            // The consumer derives the topic of its reply from it.
+            all.put("CLUSTER", ClassicNames.CLUSTER);
+        }
         all.values().removeIf(String::isEmpty);
         message.properties().forEach((name, value) -> {
             if (!ClassicProperties.NOT_STORED.contains(name) && !name.equals(FLAG)) {

@@ -18,6 +18,7 @@ public final class ClassicProperties {
     public static final String RETRY_TOPIC = "RETRY_TOPIC";
     public static final String IS_TRANSACTIONAL = "TRAN_MSG";
     public static final String PRODUCER_GROUP = "PGROUP";
+    public static final String REPLY_TO = "REPLY_TO_CLIENT";
 
     /// They say how to send a message, or were added when it was delivered. A consumer that passes a message
     /// on must not repeat them.

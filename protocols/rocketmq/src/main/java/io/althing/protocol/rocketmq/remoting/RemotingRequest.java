@@ -26,6 +26,7 @@ public enum RemotingRequest {
     UNLOCK_QUEUES(42),
     CHECK_FILTER(46),
     NAME_SERVER_VALUE(101),
+    DELETE_NAME_SERVER_VALUE(102),
     ROUTE(105),
     CLUSTERS(106),
     SAVE_GROUP(200),
@@ -42,6 +43,8 @@ public enum RemotingRequest {
     GROUPS_OF_TOPIC(300),
     SEND_SHORT(310),
     SEND_BATCH(320),
+    REPLY(324),
+    REPLY_SHORT(325),
     TOPICS_OF_GROUP(343),
     ONE_TOPIC(351),
     ONE_GROUP(352),
@@ -52,6 +55,9 @@ public enum RemotingRequest {
 
     /// To a client: its group has other members.
     public static final int MEMBERS_CHANGED = 40;
+
+    /// To a client: the reply to one of its messages.
+    public static final int REPLY_ARRIVED = 326;
 
     private static final Map<Integer, RemotingRequest> BY_CODE =
             Stream.of(values()).collect(Collectors.toMap(each -> each.code, each -> each));
@@ -70,7 +76,6 @@ public enum RemotingRequest {
         throw RemotingResult.UNSUPPORTED.because("Althing does not serve RocketMQ's request " + code + ": "
                 + switch (code) {
                     case 12, 33 -> "messages are not found by key or id; read them with ctl topic, or by offset";
-                    case 324, 325 -> "request-reply is absent; send the reply to a topic";
                     case 370 -> "recall delayed messages with the gRPC client";
                     case 400, 401, 200_050 -> "the mode POP is absent; use the gRPC client";
                     default -> "see \"What is absent\" in docs/move-from/rocketmq.md";

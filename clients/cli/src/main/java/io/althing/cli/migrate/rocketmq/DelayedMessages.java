@@ -1,0 +1,120 @@
+package io.althing.cli.migrate.rocketmq;
+
+import com.google.gson.JsonObject;
+import io.althing.cli.migrate.Inventory;
+import io.althing.cli.migrate.Part;
+import io.althing.client.Althing;
+import io.althing.client.messaging.NewMessage;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Messages and retries that wait for their time. The cluster does not list such messages, so each is written
+/// together with a key, by which a second run recognises it.
+final class DelayedMessages implements Part<DelayedMessages.Delayed> {
+    private static final String KEYS = "rocketmq-migration/";
+    private static final String BY_LEVEL = "SCHEDULE_TOPIC_XXXX";
+    private static final String BY_TIME = "rmq_sys_wheel_timer";
+    private static final int BODY_BYTES_MAX = 1_000_000;
+
+    /// RocketMQ's default of `messageDelayLevel`.
+    private static final List<Integer> LEVEL_SECONDS =
+            List.of(1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200);
+
+    /// Does not keep the message, as there can be millions.
+    record Delayed(String key, String topic, Instant due, SourceQueue queue, long offset) {}
+
+    private final Althing althing;
+    private final Set<String> topics;
+    private final Inventory inventory;
+    private final Map<String, Delayed> all = new LinkedHashMap<>();
+
+    /// @param topics that move
+    DelayedMessages(Althing althing, Set<String> topics, Inventory inventory) {
+        this.althing = althing;
+        this.topics = topics;
+        this.inventory = inventory;
+    }
+
+    void add(SourceBroker broker) throws IOException {
+        JsonObject delivered = broker.settings(SourceBroker.Settings.DELAY_OFFSETS);
+        for (int level = 1; level <= LEVEL_SECONDS.size(); level++) {
+            var queue = SourceQueue.of(broker, BY_LEVEL, level - 1);
+            for (BrokerMessage message :
+                    queue.from(queue.within(SourceCatalog.number(delivered, Integer.toString(level), 0)))) {
+                add(queue, message, message.storedMillis() + 1_000L * LEVEL_SECONDS.get(level - 1));
+            }
+        }
+        var timers = SourceQueue.of(broker, BY_TIME, 0);
+        long doneMillis = broker.timersDoneMillis();
+        for (BrokerMessage message : timers.from(timers.ends().first())) {
+            String due = message.property("TIMER_OUT_MS");
+            String recalled = message.property("TIMER_DEL_UNIQKEY");
+            if (!recalled.isEmpty()) {
+                String id = recalled.substring(recalled.lastIndexOf('+') + 1);
+                all.keySet().removeIf(key -> key.startsWith(KEYS + message.property("REAL_TOPIC") + "/" + id + "/"));
+            } else if (due.matches("\\d{1,18}") && Long.parseLong(due) >= doneMillis) {
+                add(timers, message, Long.parseLong(due));
+            }
+        }
+    }
+
+    /// A broker stores a message with a distant time several times, and these have one key.
+    private void add(SourceQueue queue, BrokerMessage message, long dueMillis) throws IOException {
+        String topic = message.property("REAL_TOPIC");
+        if (!topics.contains(topic)) {
+            inventory.omit("delayed messages of topics that do not move", topic, "they stay in RocketMQ");
+            return;
+        }
+        NewMessage copy = message.convert();
+        if (copy.body().length > BODY_BYTES_MAX) {
+            throw message.refusal("is delayed for " + topic + " and has more than " + BODY_BYTES_MAX + " bytes");
+        }
+        String id = copy.id().isEmpty() ? queue.number() + "-" + message.offset() : copy.id();
+        String key = KEYS + topic + "/" + id + "/" + dueMillis;
+        // An application can send one message twice within a millisecond.
+        boolean isSecond = queue.topic().equals(BY_LEVEL) && all.containsKey(key);
+        String unique = isSecond ? key + "/" + message.offset() : key;
+        all.putIfAbsent(unique, new Delayed(unique, topic, Instant.ofEpochMilli(dueMillis), queue, message.offset()));
+    }
+
+    @Override
+    public String kind() {
+        return "delayed messages";
+    }
+
+    @Override
+    public Iterable<Delayed> items() {
+        return all.values();
+    }
+
+    @Override
+    public String nameOf(Delayed item) {
+        return item.key().substring(KEYS.length());
+    }
+
+    @Override
+    public List<Match> compare(List<Delayed> batch) {
+        var found = batch.stream().map(item -> althing.kv().get(item.key())).toList();
+        return found.stream()
+                .map(key -> Match.of(key.await().isPresent(), true))
+                .toList();
+    }
+
+    @Override
+    public void write(List<Delayed> batch) throws IOException {
+        for (Delayed item : batch) {
+            althing.changes()
+                    .putIfUnchanged(item.key(), new byte[0], 0)
+                    .publishAt(
+                            item.topic(),
+                            item.due(),
+                            item.queue().from(item.offset()).iterator().next().convert())
+                    .commit()
+                    .await();
+        }
+    }
+}

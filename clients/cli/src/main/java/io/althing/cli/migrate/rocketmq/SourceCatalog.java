@@ -1,0 +1,132 @@
+package io.althing.cli.migrate.rocketmq;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.althing.cli.migrate.Inventory;
+import io.althing.cli.migrate.rocketmq.SourceBroker.Settings;
+import io.althing.client.messaging.GroupSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// The topics and groups of all brokers, under the names that they get in the cluster.
+final class SourceCatalog {
+    static final String RETRIES = "%RETRY%";
+
+    private static final String DEAD_LETTERS = "%DLQ%";
+    private static final int INHERITED = 1;
+    private static final int READ = 4;
+    private static final Pattern OWN_GROUP = Pattern.compile(
+            "TOOLS_CONSUMER|FILTERSRV_CONSUMER|SELF_TEST_C_GROUP|CID_(ONS|RMQ_SYS_|SYS_|DefaultHeart).*");
+    private static final Pattern OWN_TOPIC = Pattern.compile("TBW102|SELF_TEST_TOPIC|BenchmarkTest|OFFSET_MOVED_EVENT"
+            + "|SCHEDULE_TOPIC_XXXX|TRANS_CHECK_MAX_TIME_TOPIC|CHECKPOINT_TOPIC|(?i:rmq_sys_).*"
+            + "|DefaultHeartBeatSyncerTopic");
+
+    /// A queue with the offsets of the groups that read it.
+    record ReadQueue(SourceQueue queue, Map<String, Long> offsets) {}
+
+    /// The queues of all brokers, one broker after the other.
+    final SortedMap<String, List<ReadQueue>> topics = new TreeMap<>();
+
+    final Set<String> orderedTopics = new HashSet<>();
+    final SortedMap<String, GroupSettings> groups = new TreeMap<>();
+
+    private final Inventory inventory;
+    private final Set<String> skipped;
+
+    SourceCatalog(Inventory inventory, Set<String> skipped) {
+        this.inventory = inventory;
+        this.skipped = skipped;
+    }
+
+    void add(SourceBroker broker) throws IOException {
+        try {
+            for (var group : broker.settings(Settings.GROUPS).entrySet()) {
+                if (!OWN_GROUP.matcher(group.getKey()).matches()) {
+                    groups.putIfAbsent(
+                            group.getKey(),
+                            group(group.getKey(), group.getValue().getAsJsonObject()));
+                }
+            }
+            var offsets = new HashMap<String, Map<String, JsonObject>>();
+            for (var each : broker.settings(Settings.OFFSETS).entrySet()) {
+                String[] topicAndGroup = each.getKey().split("@", 2);
+                if (topicAndGroup.length == 2 && groups.containsKey(topicAndGroup[1])) {
+                    offsets.computeIfAbsent(topicAndGroup[0], _ -> new TreeMap<>())
+                            .put(topicAndGroup[1], each.getValue().getAsJsonObject());
+                }
+            }
+            for (var topic : broker.settings(Settings.TOPICS).entrySet()) {
+                add(
+                        broker,
+                        topic.getKey(),
+                        topic.getValue().getAsJsonObject(),
+                        offsets.getOrDefault(topic.getKey(), Map.of()));
+            }
+        } catch (IllegalStateException | IllegalArgumentException | UnsupportedOperationException e) {
+            throw new IOException("the settings of " + broker.name() + " are damaged: " + e.getMessage(), e);
+        }
+    }
+
+    private static GroupSettings group(String name, JsonObject settings) {
+        var group = GroupSettings.of(name)
+                .maxAttempts(Math.clamp(number(settings, "retryMaxTimes", 16) + 1, 1, Integer.MAX_VALUE));
+        return String.valueOf(settings.get("consumeMessageOrderly")).equals("true") ? group.ordered() : group;
+    }
+
+    static long number(JsonObject object, String name, long otherwise) {
+        return object.get(name) instanceof JsonElement value ? value.getAsLong() : otherwise;
+    }
+
+    private void add(SourceBroker broker, String name, JsonObject settings, Map<String, JsonObject> offsets)
+            throws IOException {
+        long permission = number(settings, "perm", 0);
+        if (OWN_TOPIC.matcher(name).matches()) {
+            return;
+        }
+        if (skipped.contains(name)) {
+            inventory.omit("skipped topics", name, "--skip names them");
+            return;
+        }
+        var queues = new ArrayList<ReadQueue>();
+        long count = Math.max(number(settings, "readQueueNums", 0), number(settings, "writeQueueNums", 0));
+        for (int number = 0; number < count; number++) {
+            var queue = SourceQueue.of(broker, name, number);
+            var ofGroups = new TreeMap<String, Long>();
+            offsets.forEach((group, all) ->
+                    ofGroups.put(group, queue.within(number(all, Integer.toString(queue.number()), 0))));
+            queues.add(new ReadQueue(queue, ofGroups));
+        }
+        boolean isEmpty = queues.stream()
+                .allMatch(each ->
+                        each.queue().ends().next() <= each.queue().ends().first());
+        if (name.startsWith(RETRIES) && !groups.containsKey(name.substring(RETRIES.length()))) {
+            if (!isEmpty) {
+                inventory.omit("retries of gRPC's and other POP consumers", name, "let them finish in RocketMQ");
+            }
+        } else if (isEmpty
+                && ((permission & INHERITED) != 0 || name.endsWith("_REPLY_TOPIC") || name.startsWith(DEAD_LETTERS))) {
+            // A broker makes such topics itself, also with its own name and that of its cluster.
+            return;
+        } else if ((permission & READ) == 0 && broker instanceof RunningBroker) {
+            inventory.omit("topics that cannot be read", name, "allow it with mqadmin updateTopicPerm -p 6");
+        } else if (!queues.isEmpty()) {
+            topics.computeIfAbsent(target(name), _ -> new ArrayList<>()).addAll(queues);
+            if (String.valueOf(settings.get("attributes")).contains("\"FIFO\"")) {
+                orderedTopics.add(name);
+            }
+        }
+    }
+
+    /// Only the cluster writes the dead letters of a group, so the old ones get a topic of their own.
+    private static String target(String topic) {
+        return topic.startsWith(DEAD_LETTERS) ? topic.substring(DEAD_LETTERS.length()) + ".old-dead-letters" : topic;
+    }
+}

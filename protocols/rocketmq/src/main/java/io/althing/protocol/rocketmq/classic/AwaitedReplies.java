@@ -1,0 +1,95 @@
+package io.althing.protocol.rocketmq.classic;
+
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.state.MessagingModule;
+import io.althing.feature.messaging.state.MessagingReader;
+import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.feature.messaging.state.model.Topic;
+import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.read.Subscription;
+import io.althing.protocol.rocketmq.remoting.ClassicMessages;
+import io.althing.protocol.rocketmq.remoting.ClassicNames;
+import io.althing.protocol.rocketmq.remoting.ClassicProperties;
+import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import java.util.HashMap;
+import java.util.stream.Stream;
+
+/// Request-reply. A consumer may be connected to another member than the producer that waits for it, so its
+/// reply goes into a topic. The connection of a producer follows that topic from its first request on.
+final class AwaitedReplies {
+    static final Topic TOPIC = new Topic(ClassicNames.CLUSTER + "_REPLY_TOPIC", TopicType.ANY, 1, 600_000, 64 << 20);
+
+    private static final int BYTES_MAX = 1 << 20;
+    private static final int MESSAGES_MAX = 100;
+
+    private final ClassicConnection connection;
+    private final String client;
+    private final MessagingAccess access;
+    private final Subscription changes;
+    private volatile boolean hasEnded;
+
+    /// For the thread of the connection only.
+    private long next;
+
+    private AwaitedReplies(ClassicCall call, String client, ProtocolContext context) {
+        this.connection = call.connection();
+        this.client = client;
+        this.access = MessagingAccess.of(context);
+        var permission = MessagingAccess.toRead(TOPIC.name());
+        this.next = access.read(call.caller(), permission, AwaitedReplies::end).join();
+        this.changes = context.access(MessagingModule.MACHINE)
+                .observe(
+                        call.caller(),
+                        permission,
+                        Consistency.SERIALIZABLE,
+                        keys -> Observed.of(
+                                end(new MessagingReader(keys)), MessagingReader.changesOfQueue(TOPIC.name(), 0)),
+                        Observer.of(end -> connection.inOrder.execute(() -> passOn(end)), _ -> hasEnded = true));
+    }
+
+    /// Lets a connection get the replies that name a client.
+    static void await(ClassicCall call, String client, ProtocolContext context) {
+        AwaitedReplies known = call.connection().replies;
+        if (known == null || known.hasEnded || !known.client.equals(client)) {
+            call.connection().replies = new AwaitedReplies(call, client, context);
+            if (known != null) {
+                known.close();
+            }
+        }
+    }
+
+    private static long end(MessagingReader reader) {
+        return reader.queue(TOPIC.name(), 0).nextOffset();
+    }
+
+    private void passOn(long end) {
+        while (next < end) {
+            var replies = access.readNow(reader -> reader.messages(TOPIC.name(), 0, next, MESSAGES_MAX, BYTES_MAX));
+            next = replies.isEmpty() ? end : replies.getLast().position().offset() + 1;
+            replies.stream()
+                    .filter(each -> client.equals(each.message().properties().get(ClassicProperties.REPLY_TO)))
+                    .forEach(this::tell);
+        }
+        // The topic may have been deleted and created again.
+        next = Math.min(next, access.readNow(AwaitedReplies::end));
+    }
+
+    private void tell(StoredMessage reply) {
+        var fields = new HashMap<String, String>();
+        Stream.of("defaultTopicQueueNums", "queueId", "sysFlag", "flag").forEach(name -> fields.put(name, "0"));
+        Stream.of("producerGroup", "topic", "defaultTopic").forEach(name -> fields.put(name, TOPIC.name()));
+        Stream.of("bornHost", "storeHost").forEach(name -> fields.put(name, "0.0.0.0:0"));
+        fields.put("bornTimestamp", Long.toString(reply.message().bornMillis()));
+        fields.put("storeTimestamp", Long.toString(reply.storedMillis()));
+        fields.put("properties", ClassicMessages.propertiesOf(reply.message()));
+        connection.tell(RemotingRequest.REPLY_ARRIVED, fields, reply.message().body());
+    }
+
+    void close() {
+        changes.close();
+    }
+}

@@ -1,0 +1,102 @@
+package io.althing.compatibility.rocketmq;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.Polling;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// RocketMQ's own name server and broker, as processes. The property `rocketmq.jars` names the folder with their
+/// jars, and `rocketmq.java` a program `java` for versions that need an older one.
+final class RealBroker implements AutoCloseable {
+    private static final String JARS = System.getProperty("rocketmq.jars", "");
+
+    final String nameServer;
+    final Path store;
+
+    private final Path home;
+    private final List<Process> processes = new ArrayList<>();
+
+    RealBroker(Path home) throws IOException {
+        assumeTrue(!JARS.isEmpty(), "no broker: docs/understand/rocketmq-compatibility.md says how to get its jars");
+        List<Integer> ports = FreePorts.take(3);
+        this.home = home;
+        this.nameServer = "127.0.0.1:" + ports.get(0);
+        this.store = home.resolve("store");
+        Files.createDirectories(home.resolve("conf"));
+        for (String name : List.of("logback_namesrv.xml", "logback_broker.xml")) {
+            Files.writeString(home.resolve("conf").resolve(name), "<configuration/>");
+        }
+        start("namesrv.NamesrvStartup", "listenPort=" + ports.get(0));
+        start("broker.BrokerStartup", """
+                namesrvAddr=%s
+                listenPort=%d
+                haListenPort=%d
+                storePathRootDir=%s
+                storePathCommitLog=%<s/commitlog
+                brokerIP1=127.0.0.1
+                brokerName=broker-a
+                registerNameServerPeriod=10000
+                mappedFileSizeCommitLog=65536
+                diskMaxUsedSpaceRatio=95
+                osPageCacheBusyTimeOutMills=60000
+                waitTimeMillsInSendQueue=60000
+                """.formatted(nameServer, ports.get(1), ports.get(2), store));
+    }
+
+    private void start(String main, String settings) throws IOException {
+        Path file = Files.writeString(home.resolve(main + ".properties"), "bindAddress=127.0.0.1\n" + settings);
+        Path log = home.resolve(main + ".log");
+        var command = new ArrayList<>(List.of(
+                System.getProperty(
+                        "rocketmq.java",
+                        ProcessHandle.current().info().command().orElseThrow()),
+                "-Xmx512m",
+                "-XX:TieredStopAtLevel=1",
+                "-Duser.home=" + home,
+                "-Drocketmq.home.dir=" + home));
+        Stream.of("java.nio", "jdk.internal.ref", "sun.nio.ch")
+                .forEach(name -> command.add("--add-opens=java.base/" + name + "=ALL-UNNAMED"));
+        command.addAll(List.of("-cp", JARS + "/*", "org.apache.rocketmq." + main, "-c", file.toString()));
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        processes.add(process);
+        Polling.isTrueWithin(
+                Duration.ofMinutes(3), () -> !process.isAlive() || text(log).contains("boot success"));
+        if (!text(log).contains("boot success")) {
+            close();
+            throw new IOException(main + " does not start: " + text(log));
+        }
+    }
+
+    private static String text(Path log) {
+        try {
+            return Files.readString(log);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Lets the broker write its files.
+    void stop() {
+        while (!processes.isEmpty()) {
+            Process process = processes.removeLast();
+            process.destroy();
+            process.onExit().join();
+        }
+    }
+
+    @Override
+    public void close() {
+        stop();
+    }
+}
