@@ -1,6 +1,5 @@
 package io.althing.feature.messaging.state;
 
-import io.althing.feature.messaging.state.model.Message;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.SCHEDULED;
@@ -14,6 +13,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.ScheduledMessage;
 import io.althing.feature.messaging.state.entry.PreparedEntry;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
+import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
