@@ -71,8 +71,7 @@ class ClassicClientTest {
     }
 
     @AfterEach
-    void stopClients(org.junit.jupiter.api.TestInfo info) {
-        System.out.println("TIMING " + java.time.LocalTime.now(java.time.ZoneOffset.UTC) + info.getDisplayName());
+    void stopClients() {
         clients.close();
         althing.close();
     }

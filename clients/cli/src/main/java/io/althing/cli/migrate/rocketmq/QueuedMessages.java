@@ -127,9 +127,9 @@ record QueuedMessages(Althing althing, List<TopicCopy> topics) implements Part<Q
                     .get(queue.number())
                     .nextOffset();
             if (end != items.getFirst().offset()) {
-                throw new IOException(
-                        "the queue " + queue.number() + " of " + queue.topic() + " has other messages in the"
-                                + " cluster, and they cannot be replaced: delete the topic there, or leave it out with --skip");
+                throw new IOException("the queue " + queue.number() + " of " + queue.topic()
+                        + " has other messages in the cluster, and they cannot be replaced:"
+                        + " delete the topic there, or leave it out with --skip");
             }
             althing.topic(queue.topic())
                     .publishTo(

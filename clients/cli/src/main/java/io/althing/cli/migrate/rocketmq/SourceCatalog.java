@@ -125,7 +125,7 @@ final class SourceCatalog {
         }
     }
 
-    /// Only the cluster writes the dead letters of a group, so the old ones get a topic of their own.
+    /// Only the cluster writes dead letters, so the old ones get a topic of their own.
     private static String target(String topic) {
         return topic.startsWith(DEAD_LETTERS) ? topic.substring(DEAD_LETTERS.length()) + ".old-dead-letters" : topic;
     }

@@ -5,6 +5,7 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.CHECKS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
+import static io.althing.feature.messaging.state.entry.MessagingTables.MEMBERS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.PRODUCERS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
@@ -265,8 +266,7 @@ public final class MessagingReader {
         return row == null ? 0 : row.createRevision();
     }
 
-    /// Returns the key that changes when a consumer does not wait any more: it has got its delivery, or its
-    /// lease has ended.
+    /// Returns the key that changes when a consumer has got its delivery, or its lease has ended.
     public static KeyRange changesOfWaiting(String topic, String group, long id) {
         return KeyRange.single(WAITERS.bytesOf(new ConsumerKey(topic, group, id)));
     }
@@ -308,7 +308,7 @@ public final class MessagingReader {
                 DELIVERIES.where(topic, group).count(keys),
                 RETRIES.where(generation).count(keys),
                 BLOCKED.where(generation).count(keys),
-                WAITERS.where(topic, group).count(keys),
+                WAITERS.where(topic, group).count(keys) + MEMBERS.where(group).count(keys),
                 subscription.filter());
     }
 

@@ -40,8 +40,8 @@ public final class ClassicBroker {
     private final ClassicGroups groups;
     private final ClassicOffsets offsets;
     private final ClassicPulls pulls;
-    private final TopicCommands topicCommands;
-    private final GroupCommands groupCommands;
+    private final MqadminTopics topicCommands;
+    private final MqadminGroups groupCommands;
 
     /// @param brokerAddress `host:port` that routes name; empty for the one that a client has connected to
     public ClassicBroker(ProtocolContext context, boolean createsTopics, String brokerAddress) {
@@ -53,8 +53,8 @@ public final class ClassicBroker {
         this.groups = new ClassicGroups(context);
         this.offsets = new ClassicOffsets(access);
         this.pulls = new ClassicPulls(context, offsets);
-        this.topicCommands = new TopicCommands(access);
-        this.groupCommands = new GroupCommands(access);
+        this.topicCommands = new MqadminTopics(access);
+        this.groupCommands = new MqadminGroups(access);
     }
 
     public List<ChannelHandler> handlers(ClientConnection client) {

@@ -6,7 +6,7 @@ package io.althing.feature.messaging.state.model;
 /// @param delivered deliveries without acknowledgement of all their messages
 /// @param retries messages to be delivered again, or whose turn has come
 /// @param blocked messages behind another one with the same order key
-/// @param consumers requests that wait for messages
+/// @param consumers requests that wait for messages, and the members of the group that read by offset
 /// @param filter of its consumers
 public record GroupState(
         String topic,

@@ -27,10 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /// What `mqadmin` does with consumer groups.
-final class GroupCommands {
+final class MqadminGroups {
     private final MessagingAccess access;
 
-    GroupCommands(MessagingAccess access) {
+    MqadminGroups(MessagingAccess access) {
         this.access = access;
     }
 
@@ -60,13 +60,13 @@ final class GroupCommands {
 
     CompletableFuture<RemotingReply> delete(ClassicCall call) {
         var delete = new MessagingOperation.DeleteGroup(call.request().text("groupName"));
-        return TopicCommands.unlessMissing(access.send(call.caller(), delete), MessagingRefusal.NO_SUCH_GROUP);
+        return MqadminTopics.unlessMissing(access.send(call.caller(), delete), MessagingRefusal.NO_SUCH_GROUP);
     }
 
     CompletableFuture<RemotingReply> allSettings(ClassicCall call) {
         return access.read(call.caller(), reader -> {
             var table = new TreeMap<String, Object>();
-            TopicCommands.all((token, size) ->
+            MqadminTopics.all((token, size) ->
                             reader.groups(token, size, name -> access.may(call.caller(), ClassicCall.toSeeGroup(name))))
                     .forEach(group -> table.put(group.name(), settings(group)));
             return RemotingReply.ofJson(Map.of("subscriptionGroupTable", table));

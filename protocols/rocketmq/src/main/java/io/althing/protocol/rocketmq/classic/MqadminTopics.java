@@ -30,7 +30,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /// What `mqadmin` does with topics.
-final class TopicCommands {
+final class MqadminTopics {
     /// RocketMQ's lists have no pages.
     @Limit(of = "topics or groups in a list of mqadmin")
     private static final int LISTED_MAX = 50_000;
@@ -46,7 +46,7 @@ final class TopicCommands {
 
     private final MessagingAccess access;
 
-    TopicCommands(MessagingAccess access) {
+    MqadminTopics(MessagingAccess access) {
         this.access = access;
     }
 
