@@ -3,7 +3,7 @@ package io.althing.cli.migrate.rocketmq;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.MigrateCommand;
-import io.althing.cli.migrate.Part;
+import io.althing.cli.migrate.SingleItems;
 import io.althing.cli.migrate.Part.Match;
 import io.althing.cli.migrate.rocketmq.TopicCopy.QueueCopy;
 import io.althing.cli.terminal.Terminal;
@@ -31,26 +31,6 @@ public final class RocketMqMigration extends MigrateCommand {
     ///
     /// @param offsets in the cluster, by queue
     private record Progress(String topic, String group, List<Long> offsets) {}
-
-    /// Items that are compared and written one by one.
-    private record OneByOne<T>(
-            String kind, List<T> items, Function<T, String> name, Function<T, Match> match, Consumer<T> writer)
-            implements Part<T> {
-        @Override
-        public String nameOf(T item) {
-            return name.apply(item);
-        }
-
-        @Override
-        public List<Match> compare(List<T> batch) {
-            return batch.stream().map(match).toList();
-        }
-
-        @Override
-        public void write(List<T> batch) {
-            batch.forEach(writer);
-        }
-    }
 
     private final List<SourceBroker> brokers = new ArrayList<>();
     private String accessKey = "";
@@ -107,20 +87,20 @@ public final class RocketMqMigration extends MigrateCommand {
             topics.add(TopicCopy.plan(
                     name, topic.getValue(), catalog.orderedTopics.contains(name), find(admin.topic(name)), althing));
         }
-        inventory.add(new OneByOne<>(
+        inventory.add(new SingleItems<>(
                 "topics",
                 topics.stream().map(TopicCopy::settings).toList(),
                 TopicSettings::name,
                 topic -> Match.of(find(admin.topic(topic.name())) != null, true),
                 topic -> admin.create(topic).await()));
-        inventory.add(new OneByOne<>(
+        inventory.add(new SingleItems<>(
                 "groups",
                 List.copyOf(catalog.groups.values()),
                 GroupSettings::name,
                 group -> compare(group, find(admin.group(group.name()))),
                 group -> admin.save(group).await()));
         inventory.add(new QueuedMessages(althing, topics));
-        inventory.add(new OneByOne<>(
+        inventory.add(new SingleItems<>(
                 "offsets of groups",
                 topics.stream().flatMap(RocketMqMigration::progress).toList(),
                 each -> each.group() + " in " + each.topic(),
