@@ -107,6 +107,7 @@ public final class ClassicScenarios implements AutoCloseable {
         MessageExt received = take(clients.listen(name, name, "*"), 1).getFirst();
 
         assertThat(received.getStoreTimestamp() - received.getBornTimestamp()).isGreaterThan(900);
+        assertThat(received.getDelayTimeLevel()).isEqualTo(1);
     }
 
     public void aMessageThatFailsIsRetriedAndThenIsADeadLetter() throws Exception {

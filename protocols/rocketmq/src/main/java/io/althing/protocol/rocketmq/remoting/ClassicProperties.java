@@ -31,7 +31,6 @@ public final class ClassicProperties {
             IS_TRANSACTIONAL,
             PRODUCER_GROUP,
             "WAIT",
-            "DELAY",
             "TIMER_DELIVER_MS",
             "TIMER_DELAY_MS",
             "TIMER_DELAY_SEC",
