@@ -1,0 +1,193 @@
+package io.althing.compatibility.terraform;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `ctl stack` and the real `tofu` take turns on one state, with real providers.
+class StackParityTest {
+    private static final String PROVIDERS = TerraformProgram.requiring("null", "random", "local", "tls");
+    private static final String INNER = """
+            variable "a" { type = string }
+            variable "b" {
+              type    = object({ text = optional(string, "none") })
+              default = {}
+            }
+            resource "terraform_data" "a" { input = var.a }
+            resource "terraform_data" "b" { input = var.b }
+            output "a" { value = terraform_data.a.output }
+            """;
+    private static final String ROOT = """
+            variable "v" { type = number }
+            provider "random" { alias = "other" }
+            resource "random_password" "root" {
+              provider = random.other
+              length   = 20
+              keepers  = { v = var.v }
+            }
+            output "password" {
+              value     = random_password.root.result
+              sensitive = true
+            }
+            output "mixed" { value = { v = var.v, none = null, set = toset(["a"]) } }
+            """;
+
+    private final List<String> differences = new ArrayList<>();
+    private final StackCluster cluster = StackCluster.shared();
+
+    @TempDir
+    Path folder;
+
+    /// The cases are modules of one stack, because each run of `tofu` is slow.
+    @Test
+    void bothPlanTheSameActionsAndFindNoChangeAfterTheOthersApply() throws IOException {
+        TerraformProgram tofu =
+                new TerraformProgram("tofu", folder.resolve("parity")).useBackend(cluster.endpoint(), "parity");
+        Files.writeString(Files.createDirectory(tofu.folder().resolve("inner")).resolve("main.tf"), INNER);
+        writeCases(tofu, 1);
+        tofu.init();
+        assertThat(samePlan(tofu)).hasSizeGreaterThan(50);
+        String shown = ctl(tofu, "apply --auto-approve");
+        tofu.succeed("plan", "-no-color", "-detailed-exitcode");
+        String password =
+                cluster.ctl("stack output --raw password " + tofu.folder()).strip();
+
+        writeCases(tofu, 2);
+        assertThat(samePlan(tofu)).hasSizeGreaterThan(40);
+        shown += ctl(tofu, "plan");
+        tofu.succeed("apply", "-no-color", "tofu.plan");
+        ctl(tofu, "plan --detailed-exitcode");
+
+        writeCases(tofu, 1);
+        shown += ctl(tofu, "apply --auto-approve");
+        tofu.succeed("plan", "-no-color", "-detailed-exitcode");
+        samePlan(tofu, "-target=module.chain.null_resource.b", "-replace=module.chain.random_integer.a");
+
+        Path file = tofu.folder().resolve("file/a.txt");
+        Files.writeString(file, "changed outside");
+        assertThat(cluster.run("stack", "drift", tofu.folder().toString()).output())
+                .contains("module.file.local_file.a has been deleted");
+        ctl(tofu, "apply --auto-approve");
+        assertThat(file).hasContent("version 1");
+
+        shown += ctl(tofu, "destroy --auto-approve");
+        assertThat(file).doesNotExist();
+        assertThat(tofu.succeed("state", "list")).isBlank();
+        assertThat(password).hasSize(20);
+        assertThat(shown).doesNotContain(password, "PRIVATE KEY");
+    }
+
+    /// `-Dalthing.examples=FOLDER`: each `.tf` file in it that `tofu` can plan on its own.
+    @Test
+    void examplesOfProvidersArePlannedAndAppliedAlike() throws IOException {
+        String examples = System.getProperty("althing.examples", "");
+        assumeTrue(!examples.isEmpty(), "-Dalthing.examples names no folder");
+        List<Path> files;
+        try (Stream<Path> all = Files.walk(Path.of(examples))) {
+            files = all.filter(file -> file.toString().endsWith(".tf")).sorted().toList();
+        }
+        for (Path file : files) {
+            String name = "example" + files.indexOf(file);
+            TerraformProgram tofu = new TerraformProgram("tofu", folder.resolve(name))
+                    .useBackend(cluster.endpoint(), name)
+                    .write("providers.tf", PROVIDERS)
+                    .write("main.tf", Files.readString(file));
+            String verdict = "equal";
+            if (tofu.run("init", "-plugin-dir=" + TerraformProgram.plugins()).exitCode() != 0
+                    || tofu.run("plan").exitCode() != 0) {
+                verdict = "tofu cannot plan it";
+            } else if (cluster.run("stack", "plan", tofu.folder().toString())
+                    .output()
+                    .contains("not supported")) {
+                verdict = "refused";
+            } else {
+                samePlan(tofu);
+                ctl(tofu, "apply --auto-approve");
+                assertThat(samePlan(tofu)).as("%s", file).isEmpty();
+            }
+            System.out.println(file + ": " + verdict);
+        }
+    }
+
+    private static void writeCases(TerraformProgram tofu, int round) throws IOException {
+        StringBuilder root = new StringBuilder(PROVIDERS + ROOT);
+        try (InputStream in = requireNonNull(StackParityTest.class.getResourceAsStream("/configurations.txt"))) {
+            List<String> cases = List.of(new String(in.readAllBytes(), UTF_8).split("(?m)^=== ", -1));
+            for (String each : cases.subList(1, cases.size())) {
+                String name = each.substring(0, each.indexOf('\n'));
+                List<String> texts = List.of(each.substring(name.length()).split("--- then", -1));
+                Path module = Files.createDirectories(tofu.folder().resolve(name));
+                Files.writeString(module.resolve("v.tf"), PROVIDERS + "variable \"v\" {}\n");
+                Files.writeString(module.resolve("main.tf"), round == 1 ? texts.getFirst() : texts.getLast());
+                root.append("module \"%s\" {\n source = \"./%s\"\n v = var.v\n}\n".formatted(name, name));
+            }
+        }
+        tofu.write("main.tf", root.toString()).write("terraform.tfvars", "v = " + round);
+    }
+
+    private String ctl(TerraformProgram tofu, String words) {
+        return cluster.ctl("stack " + words + " " + tofu.folder());
+    }
+
+    /// Compares the actions of both plans, and returns ours.
+    private Set<String> samePlan(TerraformProgram tofu, String... flags) throws IOException {
+        tofu.succeed(Stream.concat(Stream.of("plan", "-no-color", "-out=tofu.plan"), Stream.of(flags))
+                .toArray(String[]::new));
+        Set<String> theirs = new TreeSet<>();
+        if (firstObject(tofu.succeed("show", "-json", "tofu.plan")).get("resource_changes")
+                instanceof JsonArray changes) {
+            changes.forEach(
+                    each -> theirs.add(action(each, each.getAsJsonObject().getAsJsonObject("change"))));
+        }
+        theirs.removeIf(each -> each.contains("no-op"));
+        Set<String> ours = new TreeSet<>();
+        String words = Stream.of(flags).map(flag -> " -" + flag).collect(Collectors.joining());
+        firstObject(ctl(tofu, "plan -o json" + words))
+                .getAsJsonArray("changes")
+                .forEach(each -> ours.add(action(each, each.getAsJsonObject())));
+        ours.stream().filter(each -> !theirs.contains(each)).forEach(each -> differ("only ctl: " + each));
+        theirs.stream().filter(each -> !ours.contains(each)).forEach(each -> differ("only tofu: " + each));
+        return ours;
+    }
+
+    private void differ(String difference) {
+        System.out.println(difference);
+        differences.add(difference);
+    }
+
+    @AfterEach
+    void thePlansWereEqual() {
+        assertThat(differences).isEmpty();
+    }
+
+    private static String action(JsonElement change, JsonObject withActions) {
+        return change.getAsJsonObject().get("address").getAsString() + " " + withActions.get("actions");
+    }
+
+    private static JsonObject firstObject(String output) {
+        return JsonParser.parseString(output.lines()
+                        .filter(line -> line.startsWith("{"))
+                        .findFirst()
+                        .orElseThrow())
+                .getAsJsonObject();
+    }
+}
