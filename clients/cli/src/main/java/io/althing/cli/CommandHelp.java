@@ -85,7 +85,7 @@ public final class CommandHelp {
         }
         return command.subcommands().values().stream()
                 .distinct()
-                .flatMap(each -> examples(each.getCommandSpec(), all).limit(1))
+                .flatMap(each -> examples(each.getCommandSpec()).stream().limit(1))
                 .limit(GROUP_EXAMPLES_MAX)
                 .toList();
     }

@@ -92,13 +92,14 @@ class ClientVersionsTest {
             """)
     void theClientWorks(String program, String client) throws Exception {
         assumeTrue(program.matches(System.getProperty("clients.only", ".*")), "not selected");
+        String file = program.endsWith(".txt") ? "Program.java" : program;
         try (var source = ClientVersionsTest.class.getResourceAsStream(program)) {
             String text = new String(source.readAllBytes(), StandardCharsets.UTF_8);
-            Files.writeString(folder.resolve(program), text.replace("\"CLIENT", "\"" + client.split(" ", 2)[0]));
+            Files.writeString(folder.resolve(file), text.replace("\"CLIENT", "\"" + client.split(" ", 2)[0]));
         }
         String protocol = program.split("[-.]", 2)[0];
         int port = protocol.equals("etcd") ? cluster.endpoint(0).getPort() : cluster.protocolPort(0, protocol);
-        run(install(program, client) + " " + program + " " + port + " client" + NAMES.incrementAndGet());
+        run(install(program, client) + " " + file + " " + port + " client" + NAMES.incrementAndGet());
     }
 
     /// Returns the command that runs a program with the client.

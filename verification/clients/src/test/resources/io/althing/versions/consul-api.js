@@ -11,7 +11,8 @@ const [port, name] = process.argv.slice(2);
   await client.agent.check.pass(`service:${name}`);
   assert.equal((await passing)[0].Service.Port, 80);
   for (const isFirst of [true, false]) {
-    assert.equal(await client.kv.set({ key: name, value: "1", acquire: (await client.session.create()).ID }), isFirst);
+    const acquire = (await client.session.create()).ID;
+    assert.equal(Boolean(await client.kv.set({ key: name, value: "1", acquire })), isFirst);
   }
   process.exit(0);
 })();

@@ -32,18 +32,18 @@ class AdminCommandsTest {
     @Test
     void mntrCountsWhatClientsDo() throws Exception {
         try (var server = new ZooKeeperFixture()) {
-            assertThat(server.figure("last_proposal_size")).isEqualTo(-1);
+            assertThat(server.figure("zk_last_proposal_size")).isEqualTo(-1);
             var client = server.client();
             client.create("/large", new byte[5_000], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             client.getData("/large", false, null);
             for (String size : List.of(
                     "approximate_data_size", "max_proposal_size", "max_client_response_size", "bytes_received_count")) {
-                assertThat(server.figure(size)).as(size).isBetween(5_000L, 7_000L);
+                assertThat(server.figure("zk_" + size)).as(size).isBetween(5_000L, 7_000L);
             }
             for (String count : List.of("cnt_updatelatency", "cnt_readlatency", "connection_request_count")) {
-                assertThat(server.figure(count)).as(count).isOne();
+                assertThat(server.figure("zk_" + count)).as(count).isOne();
             }
-            assertThat(server.figure("pending_syncs")).isZero();
+            assertThat(server.figure("zk_pending_syncs")).isZero();
         }
     }
 
