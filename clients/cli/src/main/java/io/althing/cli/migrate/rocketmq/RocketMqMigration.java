@@ -8,7 +8,7 @@ import io.althing.cli.migrate.SingleItems;
 import io.althing.cli.migrate.rocketmq.TopicCopy.QueueCopy;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
-import io.althing.client.error.RefusedException;
+import io.althing.client.error.NotFoundException;
 import io.althing.client.messaging.GroupSettings;
 import io.althing.client.messaging.MessagingAdmin;
 import io.althing.client.messaging.MessagingAdmin.GroupState;
@@ -116,11 +116,8 @@ public final class RocketMqMigration extends MigrateCommand {
     static <T> @Nullable T find(Answer<T> answer) {
         try {
             return answer.await();
-        } catch (RefusedException e) {
-            if (String.valueOf(e.reason()).startsWith("NO_SUCH_")) {
-                return null;
-            }
-            throw e;
+        } catch (NotFoundException _) {
+            return null;
         }
     }
 
