@@ -26,7 +26,8 @@ final class RealBroker implements AutoCloseable {
 
     RealBroker(Path home) throws IOException {
         assumeTrue(!JARS.isEmpty(), "no broker: docs/understand/rocketmq-compatibility.md says how to get its jars");
-        List<Integer> ports = FreePorts.take(3);
+        // A broker also listens on its port minus 2.
+        List<Integer> ports = FreePorts.take(5);
         this.home = home;
         this.nameServer = "127.0.0.1:" + ports.get(0);
         this.store = home.resolve("store");
@@ -48,7 +49,7 @@ final class RealBroker implements AutoCloseable {
                 diskMaxUsedSpaceRatio=95
                 osPageCacheBusyTimeOutMills=60000
                 waitTimeMillsInSendQueue=60000
-                """.formatted(nameServer, ports.get(1), ports.get(2), store));
+                """.formatted(nameServer, ports.get(3), ports.get(4), store));
     }
 
     private void start(String main, String settings) throws IOException {
