@@ -13,7 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-platform</artifactId>
+      <artifactId>althing-feature-messaging</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>

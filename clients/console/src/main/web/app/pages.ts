@@ -13,6 +13,7 @@ import { Overview } from '../overview/Overview';
 import { Services } from '../services/Services';
 import { Tasks } from '../tasks/Tasks';
 import { Stacks } from '../stacks/Stacks';
+import { Shards } from '../shards/Shards';
 import { Topics } from '../topics/Topics';
 import { Transactions } from '../transactions/Transactions';
 import type { Page } from './route';
@@ -36,6 +37,7 @@ export const VIEWS: Record<Page, PageEntry> = {
   keys: { view: Keys, group: 'data', icon: `${ring(5, 11, 3)}M7.2 8.8 14 2M11.5 4.5l2 2` },
   leases: { view: Leases, group: 'data', icon: `${ring(8, 8, 6)}M8 4.5V8l2.5 1.5` },
   coordination: { view: Coordination, group: 'data', icon: 'M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2' },
+  shards: { view: Shards, group: 'data', icon: 'M2 3h5v10H2zM9 3h5v10H9zM5 8h6' },
   services: { view: Services, group: 'applications', icon: 'M2 2.5h12v4.5H2zM2 9h12v4.5H2zM4.5 4.7H5M4.5 11.2H5' },
   configs: { view: Configs, group: 'applications', icon: 'M2 4h12M2 8h12M2 12h12M10 2.5v3M5 6.5v3M11 10.5v3' },
   topics: { view: Topics, group: 'applications', icon: 'M2 3.5h12v9H2zM2 4l6 5 6-5' },

@@ -7,8 +7,8 @@ import { batch, computed, signal } from '@preact/signals';
 
 /** In the order of the navigation. */
 export const PAGES = [
-  'overview', 'keys', 'leases', 'coordination', 'services', 'configs', 'topics', 'transactions', 'kubernetes',
-  'tasks', 'stacks', 'cluster', 'health', 'access', 'audit', 'lab',
+  'overview', 'keys', 'leases', 'coordination', 'shards', 'services', 'configs', 'topics', 'transactions',
+  'kubernetes', 'tasks', 'stacks', 'cluster', 'health', 'access', 'audit', 'lab',
 ] as const;
 export type Page = (typeof PAGES)[number];
 

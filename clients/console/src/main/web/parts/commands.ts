@@ -18,6 +18,7 @@ export const COMMANDS = {
   locks: ['{ctl} lock jobs/nightly -- sleep 60'],
   sessions: ['{ctl} lock jobs/hourly -- sleep 60'],
   counters: ['{ctl} id sequence orders'],
+  shards: ['{ctl} shards add first {origin}', '{ctl} shards move first --all'],
   services: ['{ctl} services register orders 10.0.0.7:8080'],
   configs: ['echo pool.size=8 | {ctl} config publish --app shop -'],
   transactions: [

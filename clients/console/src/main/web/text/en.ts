@@ -9,12 +9,14 @@ import { overviewEn } from './overview';
 import { servicesEn } from './services';
 import { tasksEn } from './tasks';
 import { stacksEn } from './stacks';
+import { shardsEn } from './shards';
 import { topicsEn } from './topics';
 import { transactionsEn } from './transactions';
 
 export const en = {
   ...coordinationEn,
   ...servicesEn,
+  ...shardsEn,
   ...configsEn,
   ...compareEn,
   ...transactionsEn,

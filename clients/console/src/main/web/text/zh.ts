@@ -10,12 +10,14 @@ import { overviewZh } from './overview';
 import { servicesZh } from './services';
 import { tasksZh } from './tasks';
 import { stacksZh } from './stacks';
+import { shardsZh } from './shards';
 import { topicsZh } from './topics';
 import { transactionsZh } from './transactions';
 
 export const zh: Record<keyof typeof en, string> = {
   ...coordinationZh,
   ...servicesZh,
+  ...shardsZh,
   ...configsZh,
   ...compareZh,
   ...transactionsZh,

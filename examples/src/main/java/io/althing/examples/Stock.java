@@ -24,7 +24,7 @@ import java.util.concurrent.Future;
 /// A lock alone does not stop a late sale: its thread may be paused between reading and writing for
 /// longer than its session lasts. [FencedKeys] stops it.
 ///
-/// This stock is stored in the cluster's own keys, so `kv.transact` would work without a lock.
+/// This stock is stored in the cluster's own keys, so `althing.transact` would work without a lock.
 /// Locks are for stocks that are stored elsewhere (with `JdbcGuard` instead of `KvGuard`), and for
 /// items with so many concurrent sales that optimistic transactions would conflict again and again.
 public final class Stock {

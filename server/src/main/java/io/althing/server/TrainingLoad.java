@@ -2,6 +2,7 @@ package io.althing.server;
 
 import io.althing.client.Althing;
 import io.althing.client.coordination.Grant;
+import io.althing.client.keys.TransactOptions;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.KeyValue;
@@ -72,7 +73,7 @@ final class TrainingLoad {
     }
 
     private void occasionalRequests(Kv kv, String prefix, int i) {
-        kv.transact(tx -> {
+        althing.transact(TransactOptions.defaults().withTimeout(Duration.ofMinutes(1)), tx -> {
             Optional<KeyValue> before = tx.get(prefix + "sum");
             tx.put(
                     Bytes.of(prefix + "sum"),

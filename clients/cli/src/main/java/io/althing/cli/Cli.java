@@ -40,6 +40,8 @@ import io.althing.cli.stack.StackCommands;
 import io.althing.cli.state.StateCommands;
 import io.althing.cli.tasks.ActorCommands;
 import io.althing.cli.tasks.TaskCommands;
+import io.althing.cli.shard.KeyTransactionsCommand;
+import io.althing.cli.shard.ShardCommands;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.transaction.TransactionCommands;
 import io.althing.cli.zookeeper.ZooKeeperCommands;
@@ -268,6 +270,14 @@ public final class Cli {
                         "state",
                         () -> StateCommands.of(terminal),
                         "States of Terraform: list, show, history, diff, restore, unlock, drift, approve, and more."),
+                Subcommand.of(
+                        "shards",
+                        () -> ShardCommands.of(terminal),
+                        "Keys across clusters: list, add, move, get, put, del, clean-up."),
+                Subcommand.of(
+                        "key-transactions",
+                        () -> new KeyTransactionsCommand(terminal),
+                        "Show which transactions over keys wait for which, and the keys with most conflicts."),
                 Subcommand.of(
                         "tx",
                         () -> TransactionCommands.of(terminal),

@@ -13,13 +13,17 @@ import io.althing.client.config.Configs;
 import io.althing.client.coordination.AtomicChanges;
 import io.althing.client.coordination.Locks;
 import io.althing.client.coordination.Numbers;
-import io.althing.client.coordination.SessionOptions;
 import io.althing.client.coordination.Sessions;
 import io.althing.client.discovery.ServiceAdmin;
 import io.althing.client.discovery.Services;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.AuthenticationException;
 import io.althing.client.error.UnavailableException;
+import io.althing.client.keys.GrpcKeysNetwork;
+import io.althing.client.keys.KeyTransactions;
+import io.althing.client.keys.ShardedKeys;
+import io.althing.client.keys.TransactOptions;
+import io.althing.client.keys.TransactionBody;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.Get;
 import io.althing.client.kv.KeyValue;
@@ -45,6 +49,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// A client of a cluster. It is thread-safe; one object per process is enough.
 ///
@@ -71,19 +76,28 @@ public final class Althing implements AutoCloseable {
     private final Configs configs;
     private final Transactions transactions;
     private final Topics topics;
+    private final GrpcKeysNetwork keysNetwork;
+    private final KeyTransactions keyTransactions;
+    private final ShardedKeys shardedKeys;
 
-    private Althing(Rpc rpc, SessionOptions session) {
+    private Althing(Rpc rpc, AlthingOptions options) {
         this.rpc = rpc;
         this.kv = new Kv(rpc);
         this.watches = new Watches(rpc);
         this.leases = new Leases(rpc);
-        this.sessions = new Sessions(rpc.atLeader(), leases, session);
+        this.sessions = new Sessions(rpc.atLeader(), leases, options.session());
         this.locks = new Locks(rpc.atLeader(), sessions);
         this.numbers = new Numbers(rpc.atLeader(), sessions);
         this.services = new Services(rpc, leases);
         this.configs = new Configs(rpc, leases);
         this.transactions = new Transactions(rpc.atLeader());
         this.topics = new Topics(rpc);
+        this.keysNetwork = new GrpcKeysNetwork(
+                rpc,
+                others -> Rpc.of(
+                        options.settings(others.stream().map(Althing::endpoint).toList())));
+        this.keyTransactions = KeyTransactions.ordinary(keysNetwork, topics::request);
+        this.shardedKeys = new ShardedKeys(keysNetwork);
     }
 
     /// Connects with [AlthingOptions#defaults()].
@@ -109,7 +123,7 @@ public final class Althing implements AutoCloseable {
         List<URI> all = new ArrayList<>();
         endpoints.forEach(each -> all.add(endpoint(each)));
         ClientSettings clientSettings = options.settings(all);
-        Althing althing = new Althing(Rpc.of(clientSettings), options.session());
+        Althing althing = new Althing(Rpc.of(clientSettings), options);
         if (!options.isLazy()) {
             althing.checkReachable(clientSettings);
         }
@@ -176,12 +190,37 @@ public final class Althing implements AutoCloseable {
         return kv;
     }
 
+    /// Runs a serializable transaction over keys, and repeats it after a conflict. Blocks.
+    ///
+    /// ```java
+    /// long left = althing.transact(tx -> {
+    ///     long stock = tx.get("stock").orElseThrow().value().asLong();
+    ///     tx.put(Bytes.of("stock"), Bytes.of(stock - 1));
+    ///     return stock - 1;
+    /// });
+    /// ```
+    public <T extends @Nullable Object, X extends Exception> T transact(TransactionBody<T, X> body) throws X {
+        return transact(TransactOptions.defaults(), body);
+    }
+
+    /// Runs a transaction over keys: see [KeyTransactions#transact] for its guarantees and errors.
+    public <T extends @Nullable Object, X extends Exception> T transact(
+            TransactOptions options, TransactionBody<T, X> body) throws X {
+        return keyTransactions.transact(options, body);
+    }
+
+    /// Keys that are spread over several clusters, with the same transactions.
+    public ShardedKeys shards() {
+        return shardedKeys;
+    }
+
     /// Events of keys.
     public Watches watches() {
         return watches;
     }
 
-    /// Reads a range of keys into a local copy that follows their changes. Blocks until it has them.
+    /// Reads a range of keys into a local copy that follows their changes. Blocks until it has
+    /// them.
     ///
     /// @param decoder makes the object that the copy keeps for a key
     /// @throws AlthingException if the keys cannot be read
@@ -335,5 +374,6 @@ public final class Althing implements AutoCloseable {
             sessions.close();
         }
         rpc.close();
+        keysNetwork.close();
     }
 }

@@ -10,6 +10,7 @@ import io.althing.store.data.WorkBudget;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.module.EntryTime;
+import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
@@ -163,6 +164,11 @@ final class ModuleWorkspace implements Workspace {
         if (hasLease(id)) {
             moduleApplier.endLease(id, false, this);
         }
+    }
+
+    @Override
+    public KeyspaceView clientKeys() {
+        return new ModuleWorkspace(module, pendingState.clients(), pendingState, moduleApplier);
     }
 
     @Override

@@ -101,7 +101,7 @@ class ArchitectureRulesTest {
                 Map.entry("feature.redis", BELOW_FEATURES),
                 Map.entry("feature.stacks", BELOW_FEATURES),
                 Map.entry("feature.tasks", BELOW_FEATURES),
-                Map.entry("feature.keys", BELOW_FEATURES),
+                Map.entry("feature.keys", BELOW_FEATURES + " feature.messaging"),
                 Map.entry("protocol.terraform", BELOW_FEATURES + " feature.stacks"),
                 Map.entry("protocol.etcd", BELOW_FEATURES + " feature.coordination format.snapshot"),
                 Map.entry("protocol.zookeeper", BELOW_FEATURES + " feature.zookeeper"),
@@ -137,7 +137,7 @@ class ArchitectureRulesTest {
                 Map.entry("testkit", "client server platform node raft store feature.coordination feature.kubernetes"),
                 Map.entry("bench", "api client feature.messaging store testkit"),
                 Map.entry("simulation", "raft gossip journal store node platform"),
-                Map.entry("chaos", "client testkit simulation platform raft store node feature.coordination")));
+                Map.entry("chaos", "client testkit simulation platform raft store node feature.coordination feature.keys.simulation")));
         for (String module : List.copyOf(uses.keySet())) {
             if (module.startsWith("feature.") && CLASSES.containPackage("io.althing." + module + ".simulation")) {
                 // No entry names these, so nothing else uses them.

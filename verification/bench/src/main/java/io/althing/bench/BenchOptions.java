@@ -45,6 +45,7 @@ record BenchOptions(
                ./althing bench --sdk
                ./althing bench --messages
                ./althing bench --locks
+                   ./althing bench --transact
                ./althing bench --redis-failover
                ./althing bench tasks [--millis N]
                    ./althing bench kubernetes [--objects N] [--watches N] [--writers N] [--seconds S] [--rate R]
@@ -57,6 +58,7 @@ record BenchOptions(
             The last form compares the Kubernetes API with kube-apiserver on etcd.
         --locks compares the speed of Redis' locks with others, and --redis-failover the effect of a failover.
         tasks compares tasks and actors with those of Ray, if python3 can import it.
+        --transact compares transactions over keys with the STM of etcd's Go client, which it builds with Go.
 
           --peers P,...         etcd (as installed), etcd36 (built with Go), zookeeper, limit (a gRPC server that
                                 does nothing), or none (default: all that are installed);

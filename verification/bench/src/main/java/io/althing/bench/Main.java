@@ -22,6 +22,7 @@ import io.althing.bench.system.NullSystem;
 import io.althing.bench.system.RocketMqSystem;
 import io.althing.bench.system.ZooKeeperSystem;
 import io.althing.bench.tasks.RayComparison;
+import io.althing.bench.transaction.KeyTransactionComparison;
 import io.althing.testkit.process.FileTrees;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
@@ -90,8 +91,9 @@ public final class Main {
                 RayComparison.run(arguments.subList(1, arguments.size()), System.out::println);
                 return 0;
             }
-            if (arguments.equals(List.of("--locks")) || arguments.equals(List.of("--redis-failover"))) {
-                compareWithRedis(arguments.contains("--locks"));
+            if (arguments.size() == 1
+                    && List.of("--locks", "--redis-failover", "--transact").contains(arguments.getFirst())) {
+                runComparison(arguments.getFirst());
                 return 0;
             }
             BenchOptions benchOptions = BenchOptions.parse(arguments);
@@ -119,10 +121,13 @@ public final class Main {
         return Path.of(System.getProperty("althing.sources", "."), "verification/bench/peers");
     }
 
-    private static void compareWithRedis(boolean isSpeed) throws IOException {
+    private static void runComparison(String flag) throws IOException {
         Path folder = Files.createTempDirectory("althing-bench");
         try {
-            if (isSpeed) {
+            if (flag.equals("--transact")) {
+                new KeyTransactionComparison(folder, peerSources(), LOCKS_WARM_UP, LOCKS_MEASURED, System.out::println)
+                        .run(program());
+            } else if (flag.equals("--locks")) {
                 new LockComparison(folder, LOCKS_WARM_UP, LOCKS_MEASURED, System.out::println)
                         .run(Path.of(System.getProperty("althing.program", "server/target/althing")));
             } else {

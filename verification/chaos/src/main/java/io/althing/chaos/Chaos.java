@@ -7,6 +7,7 @@ import io.althing.chaos.fault.FailoverPlan;
 import io.althing.chaos.fault.FaultKind;
 import io.althing.chaos.fault.FaultPlan;
 import io.althing.chaos.fault.RandomFaultPlan;
+import io.althing.chaos.keys.KeyTransactionLoad;
 import io.althing.chaos.load.AvailabilityProbe;
 import io.althing.chaos.load.CallTimeline;
 import io.althing.chaos.load.ClientHistory;
@@ -73,8 +74,11 @@ public final class Chaos implements AutoCloseable {
         this.chaosOptions = chaosOptions;
         this.root = root;
         this.out = out;
-        this.hostCapabilities =
-                new HostCapabilities(root, chaosOptions.failovers() > 0 ? List.of() : chaosOptions.kinds());
+        // Clusters with sharded keys refuse requests while their times differ by more than a minute.
+        List<FaultKind> kinds = chaosOptions.kinds().stream()
+                .filter(kind -> kind != FaultKind.CLOCK || chaosOptions.load() != LoadKind.TRANSACT)
+                .toList();
+        this.hostCapabilities = new HostCapabilities(root, chaosOptions.failovers() > 0 ? List.of() : kinds);
         hostCapabilities.missing.forEach(out);
         this.chaosCluster = new ChaosCluster(
                 root,
@@ -95,6 +99,7 @@ public final class Chaos implements AutoCloseable {
             case KEYS -> new KeyValueLoad(availabilityProbe, seed);
             case LOCKS -> new LockLoad(chaosCluster, availabilityProbe, root, seed, true);
             case UNFENCED_LOCKS -> new LockLoad(chaosCluster, availabilityProbe, root, seed, false);
+            case TRANSACT -> new KeyTransactionLoad(chaosCluster, availabilityProbe, root, serverProgram, seed);
             case MESSAGES -> new TopicLoad(chaosCluster, availabilityProbe, seed);
         };
         this.faultRunner = new FaultRunner(

@@ -42,6 +42,7 @@ final class SecuredCluster implements AutoCloseable {
             "config-review/default/",
             "config-settings/default/",
             "kubernetes/",
+            "shards/keys/",
             "redis/keys/",
             "redis/channels/",
             "stacks/state/",

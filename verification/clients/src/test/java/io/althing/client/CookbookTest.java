@@ -220,7 +220,7 @@ class CookbookTest {
     }
 
     private boolean sellOne() {
-        boolean sold = kv.transact(tx -> {
+        boolean sold = althing.transact(tx -> {
             long stock = tx.get("stock").orElseThrow().value().asLong();
             if (stock == 0) {
                 return false;

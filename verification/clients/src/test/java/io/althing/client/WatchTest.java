@@ -125,7 +125,7 @@ class WatchTest {
         String value = Integer.toString(number);
         while (true) {
             try {
-                writer.kv().transact(tx -> {
+                writer.transact(tx -> {
                     if (tx.get("n/key")
                             .map(found -> found.value().utf8())
                             .filter(value::equals)

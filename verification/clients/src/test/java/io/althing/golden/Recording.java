@@ -39,6 +39,7 @@ final class Recording {
             new ConfigScenario(recording).run();
             new ConsulScenario(recording).run();
             new CoordinationScenario(recording).run();
+            new KeysScenario(recording).run();
             new KubernetesScenario(recording).run();
             new MessagingScenario(recording).run();
             new RedisScenario(recording).run();

@@ -26,6 +26,7 @@ public record ClusterFolder(Path path) {
     public static final String DEMO_PREFIX = "althing-demo";
 
     private static final String MEMBERS = "members=";
+    private static final String CLUSTERS = "clusters=";
     private static final String SECRET_KEYS = "secret-keys";
 
     public static ClusterFolder at(String path) {
@@ -51,12 +52,14 @@ public record ClusterFolder(Path path) {
         return path.resolve("althing-cluster");
     }
 
-    /// Exists while the members are stopped on purpose, which an `up` in the foreground must not report.
+    /// Exists while the members are stopped on purpose, which an `up` in the foreground must not
+    /// report.
     Path stoppingMarker() {
         return path.resolve("stopping");
     }
 
-    /// Returns the file with the cluster's master key, which the first call creates. Only its owner can read it.
+    /// Returns the file with the cluster's master key, which the first call creates. Only its owner
+    /// can read it.
     Path secretKeys() throws IOException {
         Path file = path.resolve(SECRET_KEYS);
         if (!Files.exists(file)) {
@@ -71,15 +74,39 @@ public record ClusterFolder(Path path) {
         return file;
     }
 
-    /// Returns no members if the folder has no cluster, or if its marker is damaged.
+    /// Returns the members of all clusters; none if the folder has no cluster, or if its marker is
+    /// damaged.
     public List<LocalMember> members() {
+        return clusters().stream().flatMap(List::stream).toList();
+    }
+
+    /// Returns the members of each cluster. The first cluster keeps the map of sharded keys.
+    List<List<LocalMember>> clusters() {
         try {
-            String text = Files.readString(marker()).strip();
-            int count = text.startsWith(MEMBERS) ? Integer.parseInt(text.substring(MEMBERS.length())) : 0;
-            return members(count <= LocalMember.COUNT_MAX ? count : 0);
+            List<String> lines = Files.readString(marker()).strip().lines().toList();
+            int size = numberIn(lines, MEMBERS, 0);
+            int count = numberIn(lines, CLUSTERS, 1);
+            return size < 1 || (long) size * count > LocalMember.COUNT_MAX
+                    ? List.of()
+                    : IntStream.range(0, count)
+                            .mapToObj(i -> members(size * count).subList(i * size, (i + 1) * size))
+                            .toList();
         } catch (IOException | NumberFormatException _) {
             return List.of();
         }
+    }
+
+    private static int numberIn(List<String> lines, String name, int otherwise) {
+        return lines.stream()
+                .filter(line -> line.startsWith(name))
+                .findFirst()
+                .map(line -> Integer.valueOf(line.substring(name.length())))
+                .orElse(otherwise);
+    }
+
+    /// Returns the members of the cluster that clients connect to.
+    List<LocalMember> firstCluster() {
+        return clusters().stream().findFirst().orElse(List.of());
     }
 
     List<LocalMember> members(int count) {
@@ -96,13 +123,13 @@ public record ClusterFolder(Path path) {
     }
 
     public List<String> endpoints() {
-        return members().stream().map(LocalMember::endpoint).toList();
+        return firstCluster().stream().map(LocalMember::endpoint).toList();
     }
 
     /// Returns the addresses of the members by the label of a protocol besides etcd's.
     public Map<String, List<String>> servedAddresses() throws IOException {
         Map<String, List<String>> all = new LinkedHashMap<>();
-        for (LocalMember member : members()) {
+        for (LocalMember member : firstCluster()) {
             member.servedAddresses()
                     .forEach((protocol, address) -> all.computeIfAbsent(protocol, _ -> new ArrayList<>())
                             .add(address));
@@ -110,7 +137,8 @@ public record ClusterFolder(Path path) {
         return all;
     }
 
-    /// Returns lines for users: the console, and the setting that points each kind of client to all members.
+    /// Returns lines for users: the console, and the setting that points each kind of client to all
+    /// members.
     public List<String> clientSettings() throws IOException {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("endpoints", String.join(",", endpoints()));
@@ -142,13 +170,14 @@ public record ClusterFolder(Path path) {
         }
     }
 
-    /// Creates the folder and its marker unless they exist. Returns the folder with its physical path.
-    ClusterFolder create(int count) throws LauncherException {
+    /// Creates the folder and its marker unless they exist. Returns the folder with its physical
+    /// path.
+    ClusterFolder create(int count, int clusters) throws LauncherException {
         try {
             Files.createDirectories(path);
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
             if (!Files.exists(marker())) {
-                Files.writeString(marker(), MEMBERS + count + "\n");
+                Files.writeString(marker(), MEMBERS + count + "\n" + (clusters > 1 ? CLUSTERS + clusters + "\n" : ""));
             }
             return at(path.toString());
         } catch (IOException e) {

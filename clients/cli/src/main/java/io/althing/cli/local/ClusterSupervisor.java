@@ -12,9 +12,11 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -69,7 +71,7 @@ public final class ClusterSupervisor {
     /// @param notes for what the user should know, such as a protocol that stays off
     public static ClusterSupervisor create(ClusterFolder folder, int count, Launcher launcher, PrintStream notes)
             throws LauncherException {
-        return new ClusterSupervisor(folder.create(count), launcher, notes);
+        return new ClusterSupervisor(folder.create(count, 1), launcher, notes);
     }
 
     public ClusterFolder folder() {
@@ -118,10 +120,14 @@ public final class ClusterSupervisor {
         }
         Files.deleteIfExists(folder.stoppingMarker());
         RunningCluster.record(folder, System.getenv());
-        var commandLine = new MemberCommandLine(folder.members());
+        Map<LocalMember, MemberCommandLine> commandLines = new HashMap<>();
+        for (List<LocalMember> cluster : folder.clusters()) {
+            var commandLine = new MemberCommandLine(cluster);
+            cluster.forEach(member -> commandLines.put(member, commandLine));
+        }
         for (LocalMember member : members) {
             List<String> command = new ArrayList<>(List.of(launcher.script().toString(), "member"));
-            command.addAll(commandLine.flags(member, notes));
+            command.addAll(Objects.requireNonNull(commandLines.get(member)).flags(member, notes));
             if (System.getenv("ALTHING_SECRET_KEYS") == null) {
                 command.add("--secret-keys=file:" + folder.secretKeys());
             }

@@ -62,21 +62,27 @@ public final class LauncherCommands {
     private void up(LauncherArguments arguments) throws LauncherException, IOException {
         ClusterFolder folder = arguments.folder();
         Optional<Integer> wanted = arguments.number("--members", LocalMember.COUNT_MAX);
+        Optional<Integer> wantedClusters = arguments.number("--clusters", LocalMember.COUNT_MAX);
         boolean isDetached = arguments.flag("--detach");
         boolean hasNode = arguments.flag("--node");
         arguments.end();
         int count = memberCount(folder, wanted);
+        int clusters = LocalShards.clusterCount(folder, count, wantedClusters);
+        boolean isNew = folder.isUnused();
         if (!folder.running().isEmpty()) {
             throw LauncherException.failed(("already running in %s: %s; '%3$s start mN' starts a stopped member,"
                             + " '%3$s down' stops all (each with --data if you gave it).")
                     .formatted(folder, String.join(",", folder.endpoints()), launcher.name()));
         }
-        ClusterSupervisor.checkPorts(count, launcher);
-        ClusterSupervisor supervisor = ClusterSupervisor.create(folder, count, launcher, err);
+        ClusterSupervisor.checkPorts(count * clusters, launcher);
+        ClusterSupervisor supervisor = new ClusterSupervisor(folder.create(count, clusters), launcher, err);
         Thread onSignal = new Thread(() -> stopAfterSignal(supervisor), "stop");
         Runtime.getRuntime().addShutdownHook(onSignal);
         try {
             supervisor.startAll();
+            if (isNew && clusters > 1) {
+                LocalShards.createMap(supervisor.folder());
+            }
             if (hasNode) {
                 supervisor.startNode();
             }
@@ -108,7 +114,7 @@ public final class LauncherCommands {
             throw LauncherException.failed(
                     folder + " exists and is not a data folder of Althing; choose another with --data.");
         }
-        int recorded = folder.members().size();
+        int recorded = folder.firstCluster().size();
         if (recorded == 0) {
             throw LauncherException.failed(folder.marker() + " is damaged: it must contain members=N with N from 1 to "
                     + LocalMember.COUNT_MAX + ".");
@@ -124,6 +130,7 @@ public final class LauncherCommands {
     private void announce(ClusterFolder folder) throws IOException {
         out.println("Althing is up: " + folder.members().size() + " member(s), data in " + folder);
         folder.clientSettings().forEach(out::println);
+        LocalShards.describe(folder, launcher).forEach(out::println);
         out.print("""
                 Try:
                   export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=%s

@@ -19,7 +19,8 @@ public final class RunningCluster {
     public static List<String> endpoints(Map<String, String> environment) {
         List<String> running = new ArrayList<>();
         List<String> stopped = new ArrayList<>();
-        for (LocalMember member : find(environment).map(ClusterFolder::members).orElse(List.of())) {
+        for (LocalMember member :
+                find(environment).map(ClusterFolder::firstCluster).orElse(List.of())) {
             (member.isRunning() ? running : stopped).add(member.endpoint());
         }
         running.addAll(stopped);

@@ -283,8 +283,8 @@ public final class Grant implements AutoCloseable {
         }
     }
 
-    /// A request that releases this lock together with other changes.
-    LockRelease releaseInCommit() {
+    /// Returns a request that releases this lock together with other changes. For the SDK itself.
+    public LockRelease releaseInCommit() {
         Resource resource = resources.get(0);
         if (resources.size() != 1 || resource.getKind() != ResourceKind.LOCK || resource.getPermits() != 0) {
             throw new IllegalArgumentException(
@@ -297,7 +297,8 @@ public final class Grant implements AutoCloseable {
                 .build();
     }
 
-    void releasedInCommit() {
+    /// Takes note that such a request has succeeded. For the SDK itself.
+    public void releasedInCommit() {
         if (state.compareAndSet(State.HELD, State.RELEASED)) {
             settle();
             late.forEach(ClaimCancellation::begin);

@@ -2,7 +2,7 @@ package io.althing.client.error;
 
 import org.jspecify.annotations.Nullable;
 
-/// An optimistic transaction conflicted with other writes in every attempt. It had no effect.
+/// A transaction over keys had a conflict or a deadlock in each attempt. It had no effect.
 public final class ConflictException extends AlthingException {
     private static final long serialVersionUID = 1;
 

@@ -1,7 +1,5 @@
 package io.althing.client.kv;
 
-import io.althing.client.error.CompactedException;
-import io.althing.client.error.ConflictException;
 import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
@@ -11,7 +9,6 @@ import io.etcd.jetcd.api.KVGrpc;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Keys and values. Each method sends its request before it returns; see [Answer] for three ways to
 /// get the result.
@@ -21,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// to a read, the read goes to another one. A write is repeated only if it certainly had no effect;
 /// otherwise it fails with [UnknownOutcomeException].
 public final class Kv {
-    private static final int ATTEMPTS_MAX = 100;
 
     private final Rpc rpc;
 
@@ -88,46 +84,6 @@ public final class Kv {
     public Answer<Result.Committed> commit(Transaction transaction) {
         RetryMode retryMode = transaction.isReadOnly() ? RetryMode.READ : RetryMode.WRITE;
         return rpc.ask(KVGrpc.getTxnMethod(), transaction.toWire(), retryMode, ResponseDecoder::committed);
-    }
-
-    /// Runs an optimistic transaction: `body` reads a consistent state of the store, including its
-    /// own writes, and its writes are committed only if nothing that it read has changed. Otherwise
-    /// it is called again, so it must have no side effects outside `tx`. Blocks.
-    ///
-    /// ```java
-    /// long left = kv.transact(tx -> {
-    ///     long stock = tx.get("stock").map(found -> found.value().asLong()).orElse(0L);
-    ///     if (stock > 0) {
-    ///         tx.put(Bytes.of("stock"), Bytes.of(stock - 1));
-    ///     }
-    ///     return stock - 1;
-    /// });
-    /// ```
-    ///
-    /// @throws ConflictException if other writes conflicted in 100 attempts; wait before the next
-    ///     one
-    /// @throws UnknownOutcomeException if the commit may have taken effect
-    /// @throws X what `body` throws; then nothing is written
-    public <T extends @Nullable Object, X extends Exception> T transact(TransactionBody<T, X> body) throws X {
-        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            OptimisticTransaction transaction = new OptimisticTransaction(this);
-            try {
-                T value = body.run(transaction);
-                if (transaction.commit()) {
-                    return value;
-                }
-            } catch (CompactedException e) {
-                // The revision of the first read has been compacted. Start again at the current one.
-                if (attempt == ATTEMPTS_MAX - 1) {
-                    throw e;
-                }
-            }
-            Backoff.pause(attempt);
-        }
-        throw new ConflictException(
-                "other writes changed what this transaction had read in each of " + ATTEMPTS_MAX
-                        + " attempts; nothing was written: try again later, or reduce concurrent writes to these keys",
-                null);
     }
 
     /// Compacts the history: values that were replaced or deleted up to `revision` can no longer be

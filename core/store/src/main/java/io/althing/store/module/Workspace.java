@@ -14,10 +14,10 @@ public interface Workspace extends KeyspaceView {
     /// module may use it as a unique number, as each command brings it one request at most.
     long nextRevision();
 
-    /// The time of this request in milliseconds since 1970, the same for all requests of a log entry:
-    /// the cluster's time when the leader appended the entry. It never goes back, and one wrong clock
-    /// does not change it. Compare deadlines with it; compute them with [#timeAfter]. It is 0 only
-    /// in a test that applies commands without a time.
+    /// The time of this request in milliseconds since 1970, the same for all requests of a log
+    /// entry: the cluster's time when the leader appended the entry. It never goes back, and one
+    /// wrong clock does not change it. Compare deadlines with it; compute them with [#timeAfter].
+    /// It is 0 only in a test that applies commands without a time.
     default long timeMillis() {
         return time().millis();
     }
@@ -54,15 +54,16 @@ public interface Workspace extends KeyspaceView {
     /// Deletes a key, if it exists.
     void delete(Bytes key);
 
-    /// Grants a lease with a new id that belongs to the module, such as a timer. Clients can neither
-    /// renew it nor attach anything to it. When it ends, [StateMachineModule#leaseEnded] is called.
+    /// Grants a lease with a new id that belongs to the module, such as a timer. Clients can
+    /// neither renew it nor attach anything to it. When it ends, [StateMachineModule#leaseEnded] is
+    /// called.
     ///
     /// @param ttl positive
     /// @return its id
     long grantLease(Duration ttl);
 
-    /// Grants a lease with an id that the request brings, so that other requests of the same batch can
-    /// name it.
+    /// Grants a lease with an id that the request brings, so that other requests of the same batch
+    /// can name it.
     ///
     /// @param id of no lease that exists, and not 0
     /// @param ttl positive
@@ -72,12 +73,19 @@ public interface Workspace extends KeyspaceView {
     /// [StateMachineModule#leaseEnded] is called for other modules, not for this one.
     void endLease(long id);
 
+    /// Returns the ordinary keys of clients, with the changes of the command under way. The module
+    /// must require the permission for what it reveals of them.
+    default KeyspaceView clientKeys() {
+        throw new IllegalStateException("only the workspace of a whole state machine has the clients' keys");
+    }
+
     /// Returns the account of the user that a key is charged to; 0 for none.
     long accountOf(Bytes key);
 
-    /// Charges what some work puts to an account from [#accountOf]. For a controller that moves a user's
-    /// data to other keys, which would not count for the user's limit otherwise. It is never refused.
-    /// With the account 0, new keys are charged to no user, and others stay with their user.
+    /// Charges what some work puts to an account from [#accountOf]. For a controller that moves a
+    /// user's data to other keys, which would not count for the user's limit otherwise. It is never
+    /// refused. With the account 0, new keys are charged to no user, and others stay with their
+    /// user.
     <T> T onAccount(long account, Supplier<T> work);
 
     /// As before, for work without a result.

@@ -9,7 +9,8 @@ public enum LoadKind {
     KEYS("keys, watches, leases, and locks as etcd's clients build them"),
     LOCKS("locks of the SDK in processes that are paused and killed; resources check fencing tokens"),
     UNFENCED_LOCKS("the same without fencing tokens, to show that updates are lost"),
-    MESSAGES("producers and consumers of a topic: ordered and delayed messages, and commits with keys");
+    MESSAGES("producers and consumers of a topic: ordered and delayed messages, and commits with keys"),
+    TRANSACT("transactions over keys in two clusters; clients die, ranges move, clocks do not jump");
 
     private final String description;
 

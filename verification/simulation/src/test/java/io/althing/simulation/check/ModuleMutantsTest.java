@@ -63,6 +63,11 @@ class ModuleMutantsTest {
     }
 
     @Test
+    void theChecksOfTransactionsOverKeysNoticeEachBug() throws ReflectiveOperationException {
+        assertThat(unnoticed("keys-", 8, KeysRunTest.class, "transactionsHaveNoAnomaly")).isEmpty();
+    }
+
+    @Test
     void theModelOfRedisNoticesEachBug() throws ReflectiveOperationException {
         assertThat(unnoticed("redis-", 6, RedisWorkloadTest.class, "locksAndCountersDoWhatTheModelSays"))
                 .isEmpty();
@@ -87,7 +92,7 @@ class ModuleMutantsTest {
                 .isEqualTo(MUTANTS)
                 .allMatch(mutant -> mutant.name()
                         .matches("(actor|reference|configuration|transaction|messaging"
-                                + "|consul|kubernetes|redis|stack)-.*"));
+                                + "|consul|keys|kubernetes|redis|stack)-.*"));
     }
 
     private static List<String> unnoticed(String prefix, int mutantsMin, Class<?> test, String method)

@@ -38,11 +38,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// One call of `Messaging.Commit`: requests to several state machines in one log entry.
-final class CommitCall {
+public final class CommitCall {
     private CommitCall() {}
 
-    static CompletableFuture<CommitResponse> send(
-            Member member, MessagingAccess access, Caller caller, CommitRequest request) {
+    /// Returns the commands of a request, for a batch.
+    public static List<Command> commands(Member member, MessagingAccess access, Caller caller, CommitRequest request) {
         var commands = new ArrayList<Command>();
         if (request.getKeysCount() > 0) {
             commands.add(keys(request.getKeysList()));
@@ -58,6 +58,12 @@ final class CommitCall {
             commands.add(MessagingModule.MACHINE.command(publish));
             access.admit(publish);
         }
+        return commands;
+    }
+
+    static CompletableFuture<CommitResponse> send(
+            Member member, MessagingAccess access, Caller caller, CommitRequest request) {
+        List<Command> commands = commands(member, access, caller, request);
         if (commands.isEmpty()) {
             throw new IllegalArgumentException("the request has no messages, no keys and no lock: add some");
         }
@@ -125,7 +131,8 @@ final class CommitCall {
         };
     }
 
-    private static StatusRuntimeException refusal(CommandResult refused) {
+    /// Returns the error for the result of the command that has refused a batch.
+    public static StatusRuntimeException refusal(CommandResult refused) {
         return switch (refused) {
             case CommandResult.Failed(var _, var failure) -> GrpcErrors.of(failure);
             case CommandResult.ModuleResult(var _, Refusal(CoordinationReason reason, var message)) ->

@@ -1,0 +1,72 @@
+package io.althing.cli.local;
+
+import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
+import io.althing.client.error.AlthingException;
+import io.althing.client.keys.ShardAdmin;
+import io.althing.client.kv.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+/// Several clusters on this machine, which divide the sharded keys by their first letter.
+
+final class LocalShards {
+    private static final int LETTERS = 26;
+
+    private LocalShards() {}
+
+    /// Returns the number of clusters that `up` starts.
+    ///
+    /// @param size the members of each
+    static int clusterCount(ClusterFolder folder, int size, Optional<Integer> wanted) throws LauncherException {
+        int recorded = folder.clusters().size();
+        int count = wanted.orElse(Math.max(1, recorded));
+        if (recorded > 0 && count != recorded) {
+            throw LauncherException.failed(
+                    folder + " holds " + recorded + " cluster(s), not " + count + "; use another --data.");
+        }
+        if (size * count > LocalMember.COUNT_MAX) {
+            throw LauncherException.misused(
+                    "all clusters together can have " + LocalMember.COUNT_MAX + " members, not " + size * count + ".");
+        }
+        return count;
+    }
+
+    static void createMap(ClusterFolder folder) throws IOException {
+        List<List<LocalMember>> clusters = folder.clusters();
+        try (Althing althing =
+                Althing.connect(folder.endpoints(), AlthingOptions.defaults().shortLived())) {
+            ShardAdmin admin = althing.shards().admin();
+            for (int i = 0; i < clusters.size(); i++) {
+                admin.addCluster(
+                        "c" + (i + 1),
+                        clusters.get(i).stream().map(LocalMember::endpoint).toList());
+                String from = i == 0 ? "" : Character.toString('a' + i * LETTERS / clusters.size());
+                admin.move(Bytes.of(from), Bytes.EMPTY, "c" + (i + 1), _ -> {});
+            }
+        } catch (AlthingException e) {
+            throw new IOException("cannot create the map of sharded keys: " + e.getMessage(), e);
+        }
+    }
+
+    /// Returns lines for users; none for a single cluster.
+    static List<String> describe(ClusterFolder folder, Launcher launcher) {
+        List<List<LocalMember>> clusters = folder.clusters();
+        if (clusters.size() == 1) {
+            return List.of();
+        }
+        var lines = new ArrayList<>(List.of("These addresses are those of c1, which keeps the map of sharded keys:"));
+        for (int i = 0; i < clusters.size(); i++) {
+            lines.add("  %-10s %s"
+                    .formatted(
+                            "c" + (i + 1),
+                            clusters.get(i).stream()
+                                    .map(member -> member.name() + " " + member.endpoint())
+                                    .collect(Collectors.joining(", "))));
+        }
+        lines.add("  %1$s ctl shards put alice 90 zoe 110 && %1$s ctl shards list".formatted(launcher.name()));
+        return lines;
+    }
+}

@@ -1,0 +1,322 @@
+package io.althing.client.keys;
+
+import io.althing.api.v1.CommitKeysRequest;
+import io.althing.api.v1.KeyRead;
+import io.althing.api.v1.KeyWrite;
+import io.althing.api.v1.PublishRequest;
+import io.althing.api.v1.RangeRead;
+import io.althing.api.v1.ReadKeysRequest;
+import io.althing.api.v1.ReadKeysResponse;
+import io.althing.api.v1.VersionedKey;
+import io.althing.client.coordination.Grant;
+import io.althing.client.error.AlthingException;
+import io.althing.client.error.InvalidRequestException;
+import io.althing.client.error.NotHeldException;
+import io.althing.client.error.SessionLostException;
+import io.althing.client.kv.Bytes;
+import io.althing.client.kv.KeyValue;
+import io.althing.client.kv.Keys;
+import io.althing.client.kv.Put;
+import io.althing.client.messaging.NewMessage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+/// One attempt of a transaction. It reads one snapshot and its own writes, and writes nothing
+/// before the commit. Not thread-safe; each method may block.
+///
+/// Let the exceptions of these methods leave the body: some of them make the transaction begin
+/// again.
+
+public final class KeyTransaction {
+    private static final int BYTES_MAX = 1 << 20;
+    private static final int PAGE_KEYS_MAX = 1_000;
+
+    private final TransactionRun run;
+    private final BiFunction<String, List<NewMessage>, PublishRequest> messages;
+    private final CommitKeysRequest.Builder commit = CommitKeysRequest.newBuilder();
+
+    /// The keys as they were read; empty for missing ones.
+    private final Map<Bytes, Optional<KeyValue>> seen = new HashMap<>();
+
+    /// The keys that must be unchanged at the commit, besides those that were read and written.
+    private final Set<Bytes> guarded = new TreeSet<>();
+
+    private final NavigableMap<Bytes, KeyWrite> writes = new TreeMap<>();
+    private long writtenBytes;
+    private @Nullable Grant released;
+
+    /// 0 until the first read.
+    private long snapshot;
+
+    /// Whether something was read without a lock. Until then each lock moves the snapshot forward.
+    private boolean isSnapshotFixed;
+
+    private @Nullable AlthingException failure;
+    private boolean isOver;
+
+    KeyTransaction(TransactionRun run, BiFunction<String, List<NewMessage>, PublishRequest> messages) {
+        this.run = run;
+        this.messages = messages;
+    }
+
+    public Optional<KeyValue> get(String key) {
+        return get(Bytes.of(key));
+    }
+
+    /// Returns a key. If this transaction has written it, its revisions are 0. Of a sharded key,
+    /// only `modRevision` is set: it is the timestamp of its commit.
+    public Optional<KeyValue> get(Bytes key) {
+        requireOpen();
+        KeyWrite own = writes.get(key);
+        if (own != null) {
+            return pairOf(own);
+        }
+        Optional<KeyValue> known = seen.get(key);
+        if (known == null) {
+            known = read(Keys.one(key), 1).getKeysList().stream().findFirst().map(KeyTransaction::pairOf);
+            seen.put(key, known);
+            isSnapshotFixed |= !run.holds(key);
+        }
+        if (isSerializable() || run.holds(key)) {
+            guarded.add(key);
+        }
+        return known;
+    }
+
+    public Optional<KeyValue> getForUpdate(String key) {
+        return getForUpdate(Bytes.of(key));
+    }
+
+    /// Returns a key, and makes the commit depend on its being unchanged, at each isolation level.
+    /// A pessimistic transaction first waits for the key's lock.
+    ///
+    /// Read for update before any other read: the snapshot is then taken after the locks, and the
+    /// first attempt commits.
+    public Optional<KeyValue> getForUpdate(Bytes key) {
+        lock(key);
+        Optional<KeyValue> found = get(key);
+        if (seen.containsKey(key)) {
+            guarded.add(key);
+        }
+        return found;
+    }
+
+    /// Returns all keys of a range, in their order.
+    public List<KeyValue> scan(Keys keys) {
+        return scan(keys, Integer.MAX_VALUE);
+    }
+
+    /// Returns the first keys of a range. If the transaction is serializable, it conflicts with
+    /// each write to the part of the range that it has read, also with a new key.
+    ///
+    /// @param limit at least 1
+    public List<KeyValue> scan(Keys keys, int limit) {
+        requireOpen();
+        if (limit < 1) {
+            throw new IllegalArgumentException("the limit of a scan is at least 1, not " + limit);
+        }
+        if (keys.end().isEmpty()) {
+            return get(keys.from()).stream().toList();
+        }
+        var found = new TreeMap<Bytes, KeyValue>();
+        var range = RangeRead.newBuilder().setKey(keys.from().toByteString());
+        for (Keys rest = keys; rest != null && found.size() < limit; ) {
+            ReadKeysResponse page = read(rest, Math.min(limit - found.size(), PAGE_KEYS_MAX));
+            isSnapshotFixed = true;
+            Bytes next = Bytes.of(page.getNextKey());
+            Keys part = next.isEmpty() ? rest : Keys.between(rest.from(), next);
+            merge(part, page, found);
+            range.setRangeEnd(part.end().toByteString()).setCount(range.getCount() + page.getKeysCount());
+            rest = next.isEmpty() ? null : new Keys(next, keys.end());
+        }
+        if (isSerializable()) {
+            commit.addRanges(range);
+        }
+        return found.values().stream().limit(limit).toList();
+    }
+
+    private void merge(Keys part, ReadKeysResponse page, Map<Bytes, KeyValue> found) {
+        for (VersionedKey each : page.getKeysList()) {
+            KeyValue pair = pairOf(each);
+            seen.putIfAbsent(pair.key(), Optional.of(pair));
+            found.put(pair.key(), pair);
+        }
+        writes.tailMap(part.from()).entrySet().stream()
+                .takeWhile(own -> part.contains(own.getKey()))
+                .forEach(own -> found.compute(
+                        own.getKey(), (key, old) -> pairOf(own.getValue()).orElse(null)));
+    }
+
+    public void put(String key, String value) {
+        put(Put.of(key, value));
+    }
+
+    public void put(Bytes key, Bytes value) {
+        put(Put.of(key, value));
+    }
+
+    /// Writes a key at the commit. The last write of a key wins. A sharded key cannot have a lease.
+    ///
+    /// @throws InvalidRequestException if the transaction would write more than 1 MiB
+    public void put(Put put) {
+        write(
+                put.key(),
+                KeyWrite.newBuilder().setValue(put.value().toByteString()).setLease(put.lease()));
+    }
+
+    public void delete(String key) {
+        delete(Bytes.of(key));
+    }
+
+    public void delete(Bytes key) {
+        write(key, KeyWrite.newBuilder().setDelete(true));
+    }
+
+    private void write(Bytes key, KeyWrite.Builder write) {
+        lock(key);
+        KeyWrite old = writes.put(key, write.setKey(key.toByteString()).build());
+        writtenBytes += write.getValue().size()
+                + (old == null ? key.size() : -old.getValue().size());
+        if (writtenBytes > BYTES_MAX) {
+            throw fail(new InvalidRequestException(
+                    "the transaction writes more than the limit of " + BYTES_MAX
+                            + " bytes, and did not commit: divide it",
+                    null));
+        }
+    }
+
+    /// Sends messages with the commit, and only with it.
+    ///
+    /// @throws IllegalStateException in a transaction over sharded keys
+    public void publish(String topic, NewMessage... newMessages) {
+        requireOrdinary();
+        commit.addMessages(messages.apply(topic, List.of(newMessages)));
+    }
+
+    /// Releases an exclusive lock with the commit. If it was lost, the transaction fails with a
+    /// [NotHeldException] or a [SessionLostException].
+    ///
+    /// @throws IllegalStateException in a transaction over sharded keys, or for a second lock
+    public void release(Grant grant) {
+        requireOrdinary();
+        if (released != null) {
+            throw new IllegalStateException("a transaction can release one lock");
+        }
+        commit.setRelease(grant.releaseInCommit());
+        released = grant;
+    }
+
+    private void requireOrdinary() {
+        requireOpen();
+        if (run.keyspace.isSharded()) {
+            throw new IllegalStateException(
+                    "only a transaction over ordinary keys can send messages or release a lock");
+        }
+    }
+
+    private void requireOpen() {
+        if (isOver) {
+            throw new IllegalStateException("this attempt of the transaction has ended: use it only within its body");
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    /// An attempt that has failed never commits, even if its body catches the exception.
+    private AlthingException fail(AlthingException cause) {
+        failure = cause;
+        return cause;
+    }
+
+    private boolean isSerializable() {
+        return run.options.isolation() == TransactOptions.Isolation.SERIALIZABLE;
+    }
+
+    private void lock(Bytes key) {
+        requireOpen();
+        if (key.isEmpty()) {
+            throw new IllegalArgumentException("a key must not be empty");
+        }
+        if (run.options.isPessimistic() && !run.holds(key)) {
+            try {
+                long afterLock = run.lock(key);
+                snapshot = isSnapshotFixed ? snapshot : afterLock;
+            } catch (AlthingException e) {
+                throw fail(e);
+            }
+        }
+    }
+
+    private ReadKeysResponse read(Keys keys, int limit) {
+        return read(ReadKeysRequest.newBuilder()
+                .setKey(keys.from().toByteString())
+                .setRangeEnd(keys.end().toByteString())
+                .setLimit(limit));
+    }
+
+    private ReadKeysResponse read(ReadKeysRequest.Builder request) {
+        try {
+            ReadKeysResponse page = run.read(request.setSnapshot(snapshot).build());
+            snapshot = page.getSnapshot();
+            return page;
+        } catch (AlthingException e) {
+            throw fail(e);
+        }
+    }
+
+    private static KeyValue pairOf(VersionedKey key) {
+        return new KeyValue(
+                Bytes.of(key.getKey()),
+                Bytes.of(key.getValue()),
+                key.getCreateRevision(),
+                key.getRevision(),
+                key.getVersion(),
+                key.getLease());
+    }
+
+    private static Optional<KeyValue> pairOf(KeyWrite own) {
+        return own.getDelete()
+                ? Optional.empty()
+                : Optional.of(new KeyValue(Bytes.of(own.getKey()), Bytes.of(own.getValue()), 0, 0, 0, own.getLease()));
+    }
+
+    /// Ends the attempt, and returns the failure of one of its methods; null if there was none.
+    @Nullable
+    AlthingException end() {
+        isOver = true;
+        return failure;
+    }
+
+    void commit() {
+        if (writes.isEmpty() && commit.getMessagesCount() == 0 && released == null && !run.hasLocks()) {
+            // It has read one snapshot, which needs no check.
+            return;
+        }
+        if (snapshot == 0) {
+            read(ReadKeysRequest.newBuilder());
+        }
+        writes.keySet().stream().filter(seen::containsKey).forEach(guarded::add);
+        if (run.keyspace.isSharded() && !run.hasLocks()) {
+            // All reads are of one snapshot, and a prewrite checks its keys against it.
+            guarded.removeAll(writes.keySet());
+        }
+        for (Bytes key : guarded) {
+            long revision = seen.getOrDefault(key, Optional.empty())
+                    .map(KeyValue::modRevision)
+                    .orElse(0L);
+            commit.addReads(KeyRead.newBuilder().setKey(key.toByteString()).setRevision(revision));
+        }
+        run.commit(commit.setSnapshot(snapshot).addAllWrites(writes.values()));
+        if (released != null) {
+            released.releasedInCommit();
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.althing.client.keys;
+
+import io.althing.api.v1.PublishRequest;
+import io.althing.client.error.AlthingException;
+import io.althing.client.error.CompactedException;
+import io.althing.client.error.ConflictException;
+import io.althing.client.error.UnavailableException;
+import io.althing.client.error.UnknownOutcomeException;
+import io.althing.client.messaging.NewMessage;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+/// Runs transactions over the ordinary keys, or over the sharded keys. Any thread.
+
+public final class KeyTransactions {
+    private final TransactedKeys keyspace;
+    private final KeysNetwork network;
+    private final BiFunction<String, List<NewMessage>, PublishRequest> messages;
+
+    KeyTransactions(
+            TransactedKeys keyspace,
+            KeysNetwork network,
+            BiFunction<String, List<NewMessage>, PublishRequest> messages) {
+        this.keyspace = keyspace;
+        this.network = network;
+        this.messages = messages;
+    }
+
+    /// Returns the transactions over the ordinary keys. Programs use `Althing.transact`.
+    ///
+    /// @param messages makes the request that sends messages to a topic
+    public static KeyTransactions ordinary(
+            KeysNetwork network, BiFunction<String, List<NewMessage>, PublishRequest> messages) {
+        return new KeyTransactions(new OrdinaryKeys(network), network, messages);
+    }
+
+    /// Runs a body and commits it. After a conflict or a deadlock, this pauses and runs the body
+    /// again.
+    ///
+    /// Each exception but the last three means that nothing was written.
+    ///
+    /// @throws X what the body throws
+    /// @throws ConflictException if the last attempt had a conflict or a deadlock, which the
+    ///     message names
+    /// @throws CompactedException if the snapshot of the last attempt was compacted or collected
+    /// @throws RefusedException with the reason `TIMED_OUT` after the timeout, and `NO_MAP` for a
+    ///     sharded key of no cluster
+    /// @throws InvalidRequestException for more than 10,000 reads and writes, 1 MiB, or 1,000 locks
+    /// @throws UnavailableException if a cluster does not respond before the commit
+    /// @throws UnknownOutcomeException if the cluster confirms neither the commit nor its rollback
+    /// @throws CallInterruptedException if this thread is interrupted; it may have committed
+    /// @throws ClientClosedException if the client is closed meanwhile; it may have committed
+    public <T extends @Nullable Object, X extends Exception> T transact(
+            TransactOptions options, TransactionBody<T, X> body) throws X {
+        var run = new TransactionRun(options, keyspace, network);
+        boolean isReachable = true;
+        try {
+            for (int attempt = 1; ; attempt++) {
+                var transaction = new KeyTransaction(run, messages);
+                AlthingException failure;
+                try {
+                    T result = body.run(transaction);
+                    failure = transaction.end();
+                    failure = failure == null ? commit(transaction) : failure;
+                    if (failure == null) {
+                        return result;
+                    }
+                } catch (Exception e) {
+                    // The body may have wrapped the exception that asks for another attempt.
+                    failure = transaction.end();
+                    if (failure == null || !KeyFailures.isRepeatable(failure)) {
+                        isReachable = !(failure instanceof UnavailableException);
+                        throw e;
+                    }
+                }
+                isReachable = !(failure instanceof UnavailableException || failure instanceof UnknownOutcomeException);
+                prepareRepetition(run, failure, attempt);
+            }
+        } finally {
+            run.release(isReachable);
+        }
+    }
+
+    private static @Nullable AlthingException commit(KeyTransaction transaction) {
+        try {
+            transaction.commit();
+            return null;
+        } catch (AlthingException e) {
+            return e;
+        }
+    }
+
+    private static void prepareRepetition(TransactionRun run, AlthingException failure, int attempt) {
+        if (!KeyFailures.isRepeatable(failure)) {
+            throw failure;
+        }
+        if (attempt >= run.options.attemptsMax() || run.time.leftMillis() <= 0) {
+            String text = "the transaction did not commit in " + attempt + (attempt == 1 ? " attempt" : " attempts")
+                    + ", and nothing was written. The last one ended with: " + failure.getMessage();
+            throw failure instanceof CompactedException
+                    ? new CompactedException(text, 0, failure)
+                    : new ConflictException(
+                            text + ". Try again later; for keys that many clients write, use the pessimistic"
+                                    + " mode and lock them in one order",
+                            failure);
+        }
+        if (KeyFailures.has(failure, "DEADLOCK") || KeyFailures.has(failure, "ENDED")) {
+            run.renew();
+        }
+        if (!run.hasLocks() || attempt > 1) {
+            run.time.pause(attempt - 1);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.althing.client.keys;
+
+import io.althing.api.v1.CommitKeysRequest;
+import io.althing.api.v1.KeyTransactionId;
+import io.althing.api.v1.KeyTransactionsGrpc;
+import io.althing.api.v1.LockKeyRequest;
+import io.althing.api.v1.LockKeyResponse;
+import io.althing.api.v1.ReadKeysRequest;
+import io.althing.api.v1.ReadKeysResponse;
+import io.althing.client.kv.Bytes;
+import java.util.HashSet;
+import java.util.Set;
+/// What the attempts of one transaction share: the deadline, and the locks. A transaction keeps its
+/// locks after a conflict, so that its next attempt need not queue again.
+
+final class TransactionRun {
+    final TransactOptions options;
+    final TransactedKeys keyspace;
+    final TimeLimit time;
+    private final ClusterCalls home;
+    private final Set<Bytes> locked = new HashSet<>();
+    private boolean hasAskedForLocks;
+    private long id;
+
+    /// In the cluster's time; 0 until a response has told that time.
+    private long deadlineMillis;
+
+    TransactionRun(TransactOptions options, TransactedKeys keyspace, KeysNetwork network) {
+        this.options = options;
+        this.keyspace = keyspace;
+        this.home = ClusterCalls.home(network);
+        this.time = new TimeLimit(network, options.timeout());
+        this.id = network.randomId();
+    }
+
+    ReadKeysResponse read(ReadKeysRequest request) {
+        checkTime();
+        ReadKeysResponse page = keyspace.read(request, time);
+        if (deadlineMillis == 0) {
+            deadlineMillis = page.getTimeMillis() + Math.max(0, time.leftMillis());
+        }
+        return page;
+    }
+
+    private void checkTime() {
+        time.check("make the transaction shorter, or raise its timeout");
+    }
+
+    private KeyTransactionId idOf(long number) {
+        if (deadlineMillis == 0) {
+            read(ReadKeysRequest.getDefaultInstance());
+        }
+        return KeyTransactionId.newBuilder()
+                .setDeadlineMillis(deadlineMillis)
+                .setId(number)
+                .build();
+    }
+
+    boolean hasLocks() {
+        return hasAskedForLocks;
+    }
+
+    boolean holds(Bytes key) {
+        return locked.contains(key);
+    }
+
+    /// Waits for the lock of a key, and returns a snapshot after its earlier holders; 0 if that is
+    /// not known.
+    long lock(Bytes key) {
+        var request = LockKeyRequest.newBuilder()
+                .setTransaction(idOf(id))
+                .setKey(key.toByteString())
+                .setSharded(keyspace.isSharded())
+                .setLabel(options.label())
+                .build();
+        hasAskedForLocks = true;
+        while (true) {
+            time.check("it has waited for the lock of '" + key + "'; 'ctl key-transactions' shows the holder");
+            LockKeyResponse response = home.prepare(KeyTransactionsGrpc.getLockMethod(), request);
+            if (response.getGranted()) {
+                locked.add(key);
+                return response.getSnapshot();
+            }
+        }
+    }
+
+    /// Commits. The locks of ordinary keys end with the commit, and those of sharded keys with
+    /// [#release].
+    long commit(CommitKeysRequest.Builder request) {
+        checkTime();
+        long number = keyspace.isSharded() ? home.network().randomId() : id;
+        long revision = keyspace.commit(request.setTransaction(idOf(number)).build(), time);
+        hasAskedForLocks &= keyspace.isSharded();
+        return revision;
+    }
+
+    /// Continues under a new id without locks, after the cluster has ended the old one.
+    void renew() {
+        release(true);
+        id = home.network().randomId();
+    }
+
+    /// Releases the locks. If that fails, they end at the deadline.
+    void release(boolean waits) {
+        if (hasAskedForLocks) {
+            hasAskedForLocks = false;
+            locked.clear();
+            var response = home.send(KeyTransactionsGrpc.getRollbackMethod(), idOf(id));
+            if (waits) {
+                home.succeeds(response);
+            }
+        }
+    }
+}

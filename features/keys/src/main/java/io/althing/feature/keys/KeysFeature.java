@@ -1,0 +1,59 @@
+package io.althing.feature.keys;
+
+import io.althing.api.v1.KeyTransactionsGrpc;
+import io.althing.api.v1.ShardsGrpc;
+import io.althing.feature.keys.service.MemberReplica;
+import io.althing.feature.keys.service.UnaryMethods;
+import io.althing.feature.keys.state.KeysModule;
+import io.althing.feature.keys.state.KeysOperation;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.feature.Feature;
+import io.althing.platform.feature.RunningFeature;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.settings.ProtocolSettings;
+import io.althing.store.module.StateMachineModule;
+import io.grpc.BindableService;
+import java.util.List;
+/// Transactions over keys, in one cluster and across several.
+
+public final class KeysFeature implements Feature {
+    @Override
+    public String name() {
+        return "keys";
+    }
+
+    @Override
+    public List<StateMachineModule> stateMachines() {
+        return List.of(KeysModule.MACHINE);
+    }
+
+    @Override
+    public List<ControllerSpec> controllers() {
+        return List.of(ControllerSpec.whenDue(
+                "clean-up",
+                KeysModule.MACHINE,
+                KeysModule.TIMERS,
+                KeysModule::cleanUpMillis,
+                new KeysOperation.CleanUp()));
+    }
+
+    @Override
+    public RunningFeature start(ProtocolContext context, ProtocolSettings settings) {
+        var replica = new MemberReplica(context);
+        var methods = UnaryMethods.of(replica);
+        return new RunningFeature() {
+            @Override
+            public List<BindableService> nativeServices() {
+                return List.of(
+                        methods.serve(KeyTransactionsGrpc.getServiceDescriptor()),
+                        methods.serve(ShardsGrpc.getServiceDescriptor()));
+            }
+
+            @Override
+            public void writeMetrics(PrometheusText out) {
+                replica.writeMetrics(out);
+            }
+        };
+    }
+}

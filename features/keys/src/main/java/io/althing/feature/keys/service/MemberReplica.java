@@ -1,0 +1,192 @@
+package io.althing.feature.keys.service;
+
+import io.althing.api.v1.CommitKeysRequest;
+import io.althing.api.v1.CommitRequest;
+import io.althing.feature.keys.state.ConflictTallies;
+import io.althing.feature.keys.state.KeyName;
+import io.althing.feature.keys.state.KeysModule;
+import io.althing.feature.keys.state.KeysOperation;
+import io.althing.feature.keys.state.KeysResponse;
+import io.althing.feature.keys.state.KeysTables;
+import io.althing.feature.keys.state.TxId;
+import io.althing.feature.messaging.service.MessagingAccess;
+import io.althing.feature.messaging.service.nativeapi.CommitCall;
+import io.althing.node.Member;
+import io.althing.node.Outcome;
+import io.althing.platform.ProtocolContext;
+import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.metrics.MetricsSource;
+import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.Consistency;
+import io.althing.platform.read.Observed;
+import io.althing.platform.read.Observer;
+import io.althing.platform.read.ReadPermission;
+import io.althing.platform.read.StateAccess;
+import io.althing.store.StoreView;
+import io.althing.store.auth.Caller;
+import io.althing.store.auth.User;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.command.MemoryBudget;
+import io.althing.store.command.RangePageQuery;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Function;
+/// Serves transactions over keys from a running member.
+
+public final class MemberReplica implements KeysReplica, MetricsSource {
+    private static final long WAIT_MILLIS = 1_000;
+    private static final long REPORT_MILLIS = 1_000;
+
+    private final ProtocolContext context;
+    private final Member member;
+    private final StateAccess<KeysOperation> state;
+    private final LongAdder conflicts = new LongAdder();
+
+    /// The conflicts since the last report. Guarded by itself.
+    private final Map<KeyName, Long> unreported = new HashMap<>();
+
+    public MemberReplica(ProtocolContext context) {
+        this.context = context;
+        this.member = context.member();
+        this.state = context.access(KeysModule.MACHINE);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> write(Command command) {
+        return ask(reply -> member.write(command, reply));
+    }
+
+    private static <T> CompletableFuture<T> ask(Consumer<Consumer<Outcome<T>>> request) {
+        var result = new CompletableFuture<T>();
+        request.accept(outcome -> {
+            switch (outcome) {
+                case Outcome.Answered<T>(T value)
+                when value instanceof CommandResult.Failed failed ->
+                    result.completeExceptionally(GrpcErrors.of(failed.failure()));
+                case Outcome.Answered<T>(T value) -> result.complete(value);
+                case Outcome.Unavailable<T> unavailable -> result.completeExceptionally(GrpcErrors.of(unavailable));
+            }
+        });
+        return result;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> read(
+            Caller caller, ReadPermission permission, Consistency consistency, Function<KeyspaceView, T> read) {
+        return state.read(caller, permission, consistency, read);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult.Range> readOrdinary(Caller caller, RangePageQuery query) {
+        boolean isApplied =
+                query.revision() != 0 && query.revision() <= member.store().revision();
+        CompletableFuture<StoreView> ready =
+                isApplied ? CompletableFuture.completedFuture(member.store()) : ask(member::awaitLinearizable);
+        // The query limits the size of a page.
+        return ready.thenCompose(_ -> MemberReplica.<CommandResult>ask(
+                        reply -> member.readLocal(caller, query, MemoryBudget.UNBOUNDED, reply)))
+                .thenApply(CommandResult.Range.class::cast);
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitTurn(Caller caller, TxId transaction) {
+        var turn = new CompletableFuture<Void>();
+        var timeout = context.timers().schedule(() -> turn.complete(null), WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        var subscription = state.observe(
+                caller,
+                ReadPermission.ANY_USER,
+                Consistency.SERIALIZABLE,
+                keys -> Observed.of(
+                        KeysTables.WAITS.contains(keys, transaction),
+                        KeysTables.WAITS.where(transaction).range()),
+                Observer.of(
+                        isWaiting -> {
+                            if (!isWaiting) {
+                                turn.complete(null);
+                            }
+                        },
+                        turn::completeExceptionally));
+        return turn.whenComplete((_, _) -> {
+            timeout.cancel(false);
+            subscription.close();
+        });
+    }
+
+    @Override
+    public boolean mayRead(Caller caller, KeyRange range) {
+        return state.mayRead(caller, ReadPermission.of(range));
+    }
+
+    @Override
+    public List<Command> effects(Caller caller, CommitKeysRequest request) {
+        if (request.getMessagesCount() == 0 && !request.hasRelease()) {
+            return List.of();
+        }
+        var effects = CommitRequest.newBuilder().addAllMessages(request.getMessagesList());
+        if (request.hasRelease()) {
+            effects.setLock(request.getRelease());
+        }
+        return CommitCall.commands(member, MessagingAccess.of(context), caller, effects.build());
+    }
+
+    /// A refused commit changes nothing, so each member counts its conflicts, and reports them once
+    /// a second.
+    @Override
+    public void conflicted(KeyName name) {
+        conflicts.increment();
+        var shortened = new KeyName(name.isSharded(), Bytes.utf8(name.text()));
+        synchronized (unreported) {
+            if (unreported.isEmpty()) {
+                var _ = context.timers().schedule(this::report, REPORT_MILLIS, TimeUnit.MILLISECONDS);
+            }
+            if (unreported.size() < ConflictTallies.KEYS_MAX || unreported.containsKey(shortened)) {
+                unreported.merge(shortened, 1L, Long::sum);
+            }
+        }
+    }
+
+    private void report() {
+        var counts = new ArrayList<KeysOperation.Conflicts>();
+        synchronized (unreported) {
+            unreported.forEach((name, count) -> counts.add(new KeysOperation.Conflicts(name, count)));
+            unreported.clear();
+        }
+        // A report that fails only makes the list of keys less exact.
+        var _ = state.write(Caller.of(User.ROOT), new KeysOperation.CountConflicts(counts), KeysResponse.class);
+    }
+
+    @Override
+    public long timeMillis() {
+        return member.clusterClock().millis();
+    }
+
+    @Override
+    public long clusterId() {
+        return member.status().clusterId();
+    }
+
+    @Override
+    public void writeMetrics(PrometheusText out) {
+        out.counter(
+                        "althing_key_transaction_conflicts_total",
+                        "Conflicts and deadlocks of transactions over keys at this member.")
+                .sample(conflicts.sum());
+        out.gauge("althing_key_transaction_locks", "Locks that transactions over keys hold, by kind.")
+                .sample(state.readNow(KeysTables.HOLDERS.all()::count), "kind", "pessimistic")
+                .sample(state.readNow(KeysTables.PREWRITES.all()::count), "kind", "prewrite");
+        out.gauge("althing_key_transactions_waiting", "Pessimistic transactions that wait for a lock.")
+                .sample(state.readNow(KeysTables.WAITS.all()::count));
+        out.gauge("althing_sharded_keys", "Sharded keys that this cluster stores.")
+                .sample(state.readNow(KeysTables.LATEST.all()::count));
+    }
+}

@@ -1,0 +1,96 @@
+package io.althing.feature.keys.state;
+
+import io.althing.platform.state.Refusal;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import java.util.ArrayList;
+import java.util.List;
+/// The locks of pessimistic transactions: exclusive, granted in the order of the requests.
+///
+/// They make transactions wait instead of conflict. Isolation does not depend on them, because each
+/// commit checks its reads and writes.
+
+final class KeyLocks {
+    private KeyLocks() {}
+
+    static KeysResponse take(Workspace keys, KeysOperation.TakeLock request) {
+        TxId transaction = request.transaction();
+        KeyName name = request.name();
+        KeyOutcomes.requireRunning(keys, transaction);
+        TxId holder = KeysTables.HOLDERS.get(keys, name);
+        var wait = KeysTables.WAITS.get(keys, transaction);
+        if (transaction.equals(holder) || (wait != null && wait.name().equals(name))) {
+            return new KeysResponse.LockState(transaction.equals(holder));
+        }
+        if (wait != null) {
+            throw Refusal.Kind.FAILED_PRECONDITION.because(
+                    "the transaction waits for another key: take one lock at a time");
+        }
+        if (KeysTables.HELD.where(transaction).count(keys) >= KeysLimits.LOCKS_MAX) {
+            throw Refusal.Kind.INVALID_ARGUMENT.because("a pessimistic transaction can lock " + KeysLimits.LOCKS_MAX
+                    + " keys. It did not commit: divide it, or make it optimistic");
+        }
+        List<KeysResponse.Edge> cycle = cycle(keys, transaction, name);
+        if (!cycle.isEmpty()) {
+            release(keys, transaction);
+            KeyOutcomes.record(keys, transaction, 0);
+            return new KeysResponse.Deadlock(cycle);
+        }
+        if (!KeysTables.OPEN.contains(keys, transaction)) {
+            KeysTables.OPEN.put(
+                    keys, transaction, new KeysTables.Open(request.user(), request.label(), keys.calendarMillis()));
+        }
+        if (holder == null) {
+            KeysTables.HOLDERS.put(keys, name, transaction);
+        } else {
+            KeysTables.WAITS.put(keys, transaction, new KeysTables.Wait(name, keys.nextRevision()));
+        }
+        return new KeysResponse.LockState(holder == null);
+    }
+
+    /// Returns the cycle that a new wait would close; empty if there is none. A transaction waits
+    /// for one key, and those before it in the queue wait for the same holder, so there is one
+    /// path.
+    private static List<KeysResponse.Edge> cycle(KeyspaceView keys, TxId transaction, KeyName name) {
+        var path = new ArrayList<>(List.of(new KeysResponse.Edge(transaction, name)));
+        while (KeysTables.HOLDERS.get(keys, path.getLast().name()) instanceof TxId holder) {
+            if (holder.equals(transaction)) {
+                return path;
+            }
+            if (!(KeysTables.WAITS.get(keys, holder) instanceof KeysTables.Wait wait)) {
+                break;
+            }
+            path.add(new KeysResponse.Edge(holder, wait.name()));
+        }
+        return List.of();
+    }
+
+    /// Passes each lock of a transaction to its first waiter.
+    static void release(Workspace keys, TxId transaction) {
+        KeysTables.OPEN.delete(keys, transaction);
+        KeysTables.WAITS.delete(keys, transaction);
+        for (KeysTables.Held held : KeysTables.HELD.where(transaction).keys(keys, KeysLimits.LOCKS_MAX)) {
+            var next = KeysTables.QUEUES.where(held.name()).first(keys);
+            if (next == null) {
+                KeysTables.HOLDERS.delete(keys, held.name());
+            } else {
+                KeysTables.WAITS.delete(keys, next.key().transaction());
+                KeysTables.HOLDERS.put(keys, held.name(), next.key().transaction());
+            }
+        }
+    }
+
+    static void check(KeyspaceView keys) {
+        boolean areHoldersOpen =
+                KeysTables.HOLDERS.all().scan(keys).allMatch(row -> KeysTables.OPEN.contains(keys, row.value()));
+        boolean haveWaitersAHolder = KeysTables.WAITS
+                .all()
+                .scan(keys)
+                .allMatch(row -> KeysTables.OPEN.contains(keys, row.key())
+                        && KeysTables.HOLDERS.contains(keys, row.value().name()));
+        if (!areHoldersOpen || !haveWaitersAHolder) {
+            throw new IllegalStateException(
+                    "a transaction that has ended holds or awaits a lock, or one awaits a free key");
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.althing.feature.keys.state;
+
+import io.althing.platform.state.Refusal;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import org.jspecify.annotations.Nullable;
+/// Keeps how transactions have ended. A transaction ends once: a client that has lost the response
+/// to its commit asks here, and a request that arrives after a rollback is refused.
+
+public final class KeyOutcomes {
+    /// How long after its deadline the outcome of a transaction is known.
+    private static final long KEPT_MILLIS = 20_000;
+
+    /// Outcomes are deleted together, once in so many milliseconds.
+    private static final long ROUNDING_MILLIS = 1_000;
+
+    private KeyOutcomes() {}
+
+    private static KeysTables.OutcomeKey keyOf(TxId transaction) {
+        long due = Math.ceilDiv(transaction.dueMillis() + KEPT_MILLIS, ROUNDING_MILLIS) * ROUNDING_MILLIS;
+        return new KeysTables.OutcomeKey(due, transaction);
+    }
+
+    /// Returns the outcome; null if none is stored.
+    public static KeysResponse.@Nullable Ended find(KeyspaceView keys, TxId transaction) {
+        var ending = KeysTables.OUTCOMES.get(keys, keyOf(transaction));
+        ending = ending == null ? KeysTables.DECISIONS.get(keys, transaction) : ending;
+        return ending == null ? null : ended(ending.revision());
+    }
+
+    /// @param revision 0 for a rollback
+    static KeysResponse.Ended record(Workspace keys, TxId transaction, long revision) {
+        KeysTables.OUTCOMES.put(keys, keyOf(transaction), new KeysTables.Ending(revision));
+        return ended(revision);
+    }
+
+    private static KeysResponse.Ended ended(long revision) {
+        return new KeysResponse.Ended(
+                revision == 0 ? KeysResponse.Ended.State.ROLLED_BACK : KeysResponse.Ended.State.COMMITTED, revision);
+    }
+
+    /// Returns the outcome of a transaction, which is a rollback unless it has ended before.
+    static KeysResponse.Ended rollBack(Workspace keys, TxId transaction) {
+        requirePlausible(keys, transaction);
+        if (find(keys, transaction) instanceof KeysResponse.Ended ended) {
+            return ended;
+        }
+        if (keyOf(transaction).dueMillis() <= keys.timeMillis()) {
+            return new KeysResponse.Ended(KeysResponse.Ended.State.FORGOTTEN, 0);
+        }
+        return record(keys, transaction, 0);
+    }
+
+    /// Refuses the request unless its transaction can still commit.
+    static void requireRunning(Workspace keys, TxId transaction) {
+        requirePlausible(keys, transaction);
+        if (find(keys, transaction) != null) {
+            throw KeysReason.ENDED.because("the transaction has ended: Rollback tells how");
+        }
+        if (transaction.dueMillis() <= keys.timeMillis()) {
+            throw KeysReason.TIMED_OUT.because("the transaction has passed its deadline, and did not commit");
+        }
+    }
+
+    private static void requirePlausible(Workspace keys, TxId transaction) {
+        if (transaction.dueMillis() > keys.timeAfter(KeysLimits.TIMEOUT_MAX.toMillis() + KeysLimits.SKEW_MILLIS_MAX)) {
+            throw Refusal.Kind.INVALID_ARGUMENT.because("the deadline of the transaction is more than "
+                    + KeysLimits.TIMEOUT_MAX.toSeconds() + " s after this cluster's time: choose an earlier one, and"
+                    + " check the clocks of all clusters");
+        }
+    }
+}

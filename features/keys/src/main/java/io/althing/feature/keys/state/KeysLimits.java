@@ -1,0 +1,53 @@
+package io.althing.feature.keys.state;
+
+import io.althing.store.data.Bytes;
+import io.althing.store.data.Limit;
+import java.time.Duration;
+/// Limits of transactions over keys.
+
+public final class KeysLimits {
+    @Limit(of = "duration of a transaction over keys")
+    public static final Duration TIMEOUT_MAX = Duration.ofMinutes(2);
+
+    @Limit(of = "reads and writes of a transaction over keys")
+    public static final int OPERATIONS_MAX = 10_000;
+
+    @Limit(of = "keys and values that a transaction over keys commits", unit = Limit.Unit.BYTES)
+    public static final int BYTES_MAX = 1 << 20;
+
+    @Limit(of = "key that is sharded, or locked by a transaction", unit = Limit.Unit.BYTES)
+    public static final int KEY_BYTES_MAX = 1 << 10;
+
+    @Limit(of = "locks of a pessimistic transaction")
+    public static final int LOCKS_MAX = 1_000;
+
+    @Limit(of = "ranges in the map of sharded keys")
+    public static final int RANGES_MAX = 256;
+
+    @Limit(of = "clusters in the map of sharded keys")
+    public static final int CLUSTERS_MAX = 64;
+
+    @Limit(of = "time from the prewrite of sharded keys to their commit", beyond = "others may roll it back")
+    public static final Duration PREWRITE_LOCK = Duration.ofSeconds(3);
+
+    /// By how much the times of two clusters may differ.
+    static final long SKEW_MILLIS_MAX = 60_000;
+
+    private KeysLimits() {}
+
+    static void checkKey(Bytes key) {
+        if (key.isEmpty() || key.length() > KEY_BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    "a key that is sharded or locked has 1 to " + KEY_BYTES_MAX + " bytes, not " + key.length());
+        }
+    }
+
+    /// @throws IllegalArgumentException if a transaction of this size is too large
+    public static void checkSize(int operations, long bytes) {
+        if (operations > OPERATIONS_MAX || bytes > BYTES_MAX) {
+            throw new IllegalArgumentException("the transaction has " + operations + " reads and writes with " + bytes
+                    + " bytes; the limits are " + OPERATIONS_MAX + " and " + BYTES_MAX
+                    + ". It did not commit: divide it");
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.althing.feature.keys.state;
+
+import io.althing.store.auth.RangePermission;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+/// The permissions that transactions over keys need.
+
+public final class KeysPermissions {
+    /// Clients of sharded keys finish each other's transactions, so each needs this permission.
+    public static final Bytes PROTOCOL = Bytes.utf8("shards/transactions");
+
+    private static final Bytes SHARDED = Bytes.utf8("shards/keys/");
+
+    private KeysPermissions() {}
+
+    /// Returns the range of keys that roles grant for a range of one of the two keyspaces.
+    public static KeyRange rangeOf(boolean isSharded, KeyRange range) {
+        return !isSharded
+                ? range
+                : new KeyRange(
+                        prefixed(range.from()),
+                        range.to() instanceof Bytes to
+                                ? prefixed(to)
+                                : KeyRange.prefix(SHARDED).to());
+    }
+
+    private static Bytes prefixed(Bytes key) {
+        byte[] joined = Arrays.copyOf(SHARDED.array(), SHARDED.length() + key.length());
+        System.arraycopy(key.array(), 0, joined, SHARDED.length(), key.length());
+        return Bytes.wrap(joined);
+    }
+
+    static List<RangePermission> of(boolean isSharded, ReadSet reads, Stream<Bytes> written) {
+        var needed = new ArrayList<>(RangePermission.writing(isSharded ? List.of(PROTOCOL) : List.of()));
+        reads.ranges()
+                .forEach(range ->
+                        needed.add(new RangePermission(RangePermission.Access.READ, rangeOf(isSharded, range))));
+        written.forEach(key -> needed.add(
+                new RangePermission(RangePermission.Access.WRITE, rangeOf(isSharded, KeyRange.single(key)))));
+        return needed;
+    }
+}

@@ -1,0 +1,91 @@
+package io.althing.feature.keys.state;
+
+import io.althing.platform.state.Refusal;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+/// Decides whether a transaction over ordinary keys commits. Its writes follow in the same batch.
+///
+/// The first committer of a key wins, which gives snapshot isolation. If all reads still hold too,
+/// the transaction is equivalent to one that runs at its commit, which makes it serializable.
+
+final class OrdinaryCommit {
+    private static final int DELETION_ROWS = 4_096;
+
+    private OrdinaryCommit() {}
+
+    static KeysResponse apply(Workspace keys, KeysOperation.CommitOrdinary commit) {
+        KeyOutcomes.requireRunning(keys, commit.transaction());
+        if (commit.snapshot() < 0 || commit.snapshot() > keys.revision()) {
+            throw Refusal.Kind.INVALID_ARGUMENT.because(
+                    "the snapshot is no revision of this cluster: send that of a read");
+        }
+        KeyspaceView clients = keys.clientKeys();
+        boolean hasLocks = !KeysTables.OPEN.all().isEmpty(keys);
+        for (List<Bytes> written : List.of(commit.puts(), commit.deletes())) {
+            for (Bytes key : written) {
+                var name = new KeyName(false, key);
+                if (hasLocks
+                        && KeysTables.HOLDERS.get(keys, name) instanceof TxId holder
+                        && !holder.equals(commit.transaction())) {
+                    return new KeysResponse.Conflict(name, true);
+                }
+                if (commit.snapshot() != 0 && lastChange(keys, clients, key) > commit.snapshot()) {
+                    return new KeysResponse.Conflict(name, false);
+                }
+            }
+        }
+        if (changedRead(clients, commit.reads(), commit.snapshot()) instanceof Bytes key) {
+            return new KeysResponse.Conflict(new KeyName(false, key), false);
+        }
+        commit.deletes().forEach(key -> KeysTables.DELETIONS.add(keys, rowOf(key)));
+        if (hasLocks) {
+            KeyLocks.release(keys, commit.transaction());
+        }
+        return KeyOutcomes.record(keys, commit.transaction(), keys.nextRevision());
+    }
+
+    /// A deleted key leaves nothing behind that apply may read, so for a missing key this returns
+    /// the last deletion of any key with its hash.
+    private static long lastChange(KeyspaceView keys, KeyspaceView clients, Bytes key) {
+        long revision = revisionOf(clients, key);
+        var deletion = revision == 0 ? KeysTables.DELETIONS.row(keys, rowOf(key)) : null;
+        return deletion == null ? revision : deletion.modRevision();
+    }
+
+    private static int rowOf(Bytes key) {
+        return Math.floorMod(Arrays.hashCode(key.array()), DELETION_ROWS);
+    }
+
+    private static long revisionOf(KeyspaceView clients, Bytes key) {
+        List<KeyValue> found = clients.rangeWithoutValues(KeyRange.single(key), 1);
+        return found.isEmpty() ? 0 : found.getFirst().modRevision();
+    }
+
+    /// Returns a key that has changed, or the first key of a range that has lost one; null if there
+    /// is none.
+    private static @Nullable Bytes changedRead(KeyspaceView clients, ReadSet reads, long snapshot) {
+        for (ReadSet.Point point : reads.points()) {
+            if (revisionOf(clients, point.key()) != point.revision()) {
+                return point.key();
+            }
+        }
+        for (ReadSet.Span span : reads.spans()) {
+            List<KeyValue> pairs = clients.rangeWithoutValues(span.range(), span.count() + 1);
+            for (KeyValue pair : pairs) {
+                if (pair.modRevision() > snapshot) {
+                    return pair.key();
+                }
+            }
+            if (pairs.size() != span.count()) {
+                return span.from();
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,175 @@
+package io.althing.feature.keys.state;
+
+import io.althing.platform.state.Refusal;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
+import io.althing.store.module.Workspace;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+/// One cluster's part in the commit of sharded keys: Peng and Dabek, "Large-scale Incremental
+/// Processing Using Distributed Transactions and Notifications", section 2.2.
+///
+/// One log entry changes all keys of a transaction in one cluster, so the locks in the primary's
+/// cluster act as one primary lock. Serializable isolation, which the paper does not have, comes
+/// from checking the reads again after the commit timestamp is taken.
+
+final class Percolator {
+    private Percolator() {}
+
+    static KeysResponse commitInOneStep(Workspace keys, KeysOperation.CommitInOneStep commit) {
+        KeyOutcomes.requireRunning(keys, commit.transaction());
+        var obstacle = checkWrites(keys, commit.transaction(), commit.snapshot(), commit.writes());
+        obstacle =
+                obstacle == null ? checkReads(keys, commit.transaction(), commit.snapshot(), commit.reads()) : obstacle;
+        if (obstacle != null) {
+            return obstacle;
+        }
+        long timestamp = ShardVersions.clock(keys).timestamp() + 1;
+        commit.writes().forEach(write -> ShardVersions.write(keys, write, timestamp));
+        return KeyOutcomes.record(keys, commit.transaction(), timestamp);
+    }
+
+    static KeysResponse prewrite(Workspace keys, KeysOperation.Prewrite prewrite) {
+        TxId transaction = prewrite.transaction();
+        KeyOutcomes.requireRunning(keys, transaction);
+        if (checkWrites(keys, transaction, prewrite.snapshot(), prewrite.writes()) instanceof KeysResponse obstacle) {
+            return obstacle;
+        }
+        if (!KeysTables.PREWRITERS.where(transaction).isEmpty(keys)) {
+            if (!prewrite.writes().stream().allMatch(write -> KeysTables.PREWRITES.contains(keys, write.key()))) {
+                throw Refusal.Kind.INVALID_ARGUMENT.because("a transaction sends one prewrite to each cluster");
+            }
+            return new KeysResponse.Done();
+        }
+        long expiresMillis = keys.timeAfter(KeysLimits.PREWRITE_LOCK.toMillis());
+        for (ShardWrite write : prewrite.writes()) {
+            KeysTables.PREWRITES.put(
+                    keys,
+                    write.key(),
+                    new KeysTables.Prewritten(
+                            transaction, prewrite.snapshot(), prewrite.primaryCluster(), write.value(), expiresMillis));
+        }
+        return new KeysResponse.Done();
+    }
+
+    static KeysResponse validate(Workspace keys, KeysOperation.ValidateReads validate) {
+        ShardVersions.observe(keys, validate.timestamp());
+        var obstacle = checkReads(keys, validate.transaction(), validate.snapshot(), validate.reads());
+        return obstacle == null ? new KeysResponse.Done() : obstacle;
+    }
+
+    private static @Nullable KeysResponse checkWrites(
+            Workspace keys, TxId transaction, long snapshot, List<ShardWrite> writes) {
+        RangeMoves.requireServed(keys, writes.stream().map(write -> KeyRange.single(write.key())), true);
+        ShardVersions.observe(keys, snapshot);
+        ShardVersions.requireKept(keys, snapshot);
+        for (ShardWrite write : writes) {
+            if (obstacleIn(keys, KeyRange.single(write.key()), transaction, snapshot)
+                    instanceof KeysResponse obstacle) {
+                return obstacle;
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable KeysResponse checkReads(
+            KeyspaceView keys, TxId transaction, long snapshot, ReadSet reads) {
+        RangeMoves.requireServed(keys, reads.ranges(), false);
+        ShardVersions.requireKept(keys, snapshot);
+        for (ReadSet.Point point : reads.points()) {
+            // A pessimistic transaction may have read the key before its last snapshot.
+            var latest = KeysTables.LATEST.get(keys, point.key());
+            if ((latest == null || latest.value() == null ? 0 : latest.timestamp()) != point.revision()) {
+                return conflict(point.key());
+            }
+        }
+        return reads.ranges()
+                .flatMap(range -> Stream.ofNullable(obstacleIn(keys, range, transaction, snapshot)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /// Returns a version after the snapshot, or the lock of another transaction; null if the range
+    /// has neither.
+    private static @Nullable KeysResponse obstacleIn(
+            KeyspaceView keys, KeyRange range, TxId transaction, long snapshot) {
+        return ShardVersions.slice(KeysTables.LATEST, range)
+                .scan(keys)
+                .filter(row -> row.value().timestamp() > snapshot)
+                .findFirst()
+                .map(row -> conflict(row.key()))
+                .or(() -> ShardVersions.slice(KeysTables.PREWRITES, range)
+                        .scan(keys)
+                        .filter(row -> !row.value().transaction().equals(transaction))
+                        .findFirst()
+                        .map(row -> new KeysResponse.Blocked(row.key(), row.value(), true)))
+                .orElse(null);
+    }
+
+    private static KeysResponse conflict(Bytes key) {
+        return new KeysResponse.Conflict(new KeyName(true, key), false);
+    }
+
+    static KeysResponse commitPrimary(Workspace keys, TxId transaction, long timestamp) {
+        if (KeyOutcomes.find(keys, transaction) != null || !hasPrimaryLock(keys, transaction)) {
+            return KeyOutcomes.rollBack(keys, transaction);
+        }
+        commitLocks(keys, transaction, timestamp);
+        KeysTables.DECISIONS.put(keys, transaction, new KeysTables.Ending(timestamp));
+        return KeyOutcomes.record(keys, transaction, timestamp);
+    }
+
+    /// Removes the primary lock of a transaction, if this cluster has it.
+    static void rollBackPrimary(Workspace keys, TxId transaction) {
+        if (hasPrimaryLock(keys, transaction)) {
+            removeLocks(keys, transaction);
+        }
+    }
+
+    /// @param timestamp 0 rolls back
+    static void finishSecondaries(Workspace keys, TxId transaction, long timestamp) {
+        if (hasPrimaryLock(keys, transaction)) {
+            // A prewrite is refused after the decision, so the client has taken the outcome from nowhere.
+            throw Refusal.Kind.FAILED_PRECONDITION.because(
+                    "this cluster has the primary lock of the transaction: use CommitPrimary or Rollback");
+        }
+        if (timestamp == 0) {
+            removeLocks(keys, transaction);
+        } else {
+            commitLocks(keys, transaction, timestamp);
+        }
+    }
+
+    private static boolean hasPrimaryLock(KeyspaceView keys, TxId transaction) {
+        var first = KeysTables.PREWRITERS.where(transaction).first(keys);
+        return first != null
+                && KeysTables.PREWRITES.get(keys, first.key().key()) instanceof KeysTables.Prewritten lock
+                && lock.primaryCluster().equals(RangeMoves.part(keys).name());
+    }
+
+    private static List<KeysTables.PrewrittenKey> locksOf(KeyspaceView keys, TxId transaction) {
+        return KeysTables.PREWRITERS.where(transaction).keys(keys, KeysLimits.OPERATIONS_MAX);
+    }
+
+    private static void removeLocks(Workspace keys, TxId transaction) {
+        locksOf(keys, transaction).forEach(locked -> KeysTables.PREWRITES.delete(keys, locked.key()));
+    }
+
+    private static void commitLocks(Workspace keys, TxId transaction, long timestamp) {
+        ShardVersions.observe(keys, timestamp);
+        for (KeysTables.PrewrittenKey locked : locksOf(keys, transaction)) {
+            var lock = Objects.requireNonNull(KeysTables.PREWRITES.get(keys, locked.key()));
+            if (timestamp <= lock.snapshot()) {
+                throw Refusal.Kind.INVALID_ARGUMENT.because("take the timestamp of a commit after its prewrites");
+            }
+            // Any client may finish a transaction, whatever its own limit of stored bytes.
+            keys.runOnAccount(
+                    keys.accountOf(KeysTables.PREWRITES.bytesOf(locked.key())),
+                    () -> ShardVersions.write(keys, new ShardWrite(locked.key(), lock.value()), timestamp));
+            KeysTables.PREWRITES.delete(keys, locked.key());
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.althing.feature.keys.state;
+
+import io.althing.platform.encoding.Validated;
+import io.althing.platform.state.Timer;
+import java.util.HexFormat;
+/// Identifies a transaction. The random part is a capability: only its client, root and the clients
+/// of sharded keys learn it.
+///
+/// @param dueMillis the deadline in the cluster's time
+
+public record TxId(long dueMillis, long id) implements Timer, Validated {
+    @Override
+    public void validate() {
+        if (id == 0 || dueMillis <= 0) {
+            throw new IllegalArgumentException("a transaction needs a random id that is not 0, and a deadline");
+        }
+    }
+
+    /// Returns the beginning of the id, which may be shown to other users.
+    public String shortText() {
+        return HexFormat.of().toHexDigits(id).substring(0, 6);
+    }
+}

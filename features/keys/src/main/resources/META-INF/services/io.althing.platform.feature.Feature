@@ -1,0 +1,1 @@
+io.althing.feature.keys.KeysFeature

@@ -1,0 +1,60 @@
+package io.althing.feature.keys.simulation;
+
+import io.althing.simulation.FeatureSimulation;
+import io.althing.simulation.Workload;
+import io.althing.simulation.WorkloadContext;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+/// Adds the command `keys` to the simulator. Transactions over keys need several clusters, so they
+/// have runs of their own, and the other runs leave the feature out.
+
+public final class KeysSimulation implements FeatureSimulation {
+    private static final int MISUSED = 2;
+
+    @Override
+    public Workload workload(WorkloadContext context) {
+        return new Workload() {
+            @Override
+            public void start() {}
+
+            @Override
+            public boolean leavesOut(String feature) {
+                return feature.equals("keys");
+            }
+        };
+    }
+
+    @Override
+    public Map<String, ToIntFunction<List<String>>> commands(PrintStream out) {
+        return Map.of("keys", arguments -> run(arguments, out));
+    }
+
+    private static int run(List<String> arguments, PrintStream out) {
+        if (arguments.size() > 2 || !arguments.stream().allMatch(each -> each.matches("[0-9]{1,9}"))) {
+            out.println("usage: ./althing sim keys [SEEDS [FIRST-SEED]]");
+            return MISUSED;
+        }
+        long count = arguments.isEmpty() ? 100 : Long.parseLong(arguments.getFirst());
+        long first = arguments.size() < 2 ? 1 : Long.parseLong(arguments.getLast());
+        var sums = new TreeMap<String, Long>();
+        for (long seed = first; seed < first + count; seed++) {
+            try {
+                KeysRun.Summary summary = KeysRun.run(seed);
+                summary.endings().forEach((ending, number) -> sums.merge("transactions " + ending, number, Long::sum));
+                sums.merge("slices moved", summary.moves(), Long::sum);
+                sums.merge("dependencies checked", summary.dependencies(), Long::sum);
+            } catch (AssertionError e) {
+                out.println("seed " + seed + " fails: " + e.getMessage() + "\nrepeat it with: ./althing sim keys 1 "
+                        + seed);
+                return 1;
+            }
+        }
+        out.println(count + " seeds passed");
+        sums.forEach((what, number) -> out.printf(Locale.ROOT, "%,12d %s%n", number, what));
+        return 0;
+    }
+}

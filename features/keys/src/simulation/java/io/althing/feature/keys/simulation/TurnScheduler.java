@@ -1,0 +1,77 @@
+package io.althing.feature.keys.simulation;
+
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+/// Runs blocking code and timers in simulated time. Each actor has a thread, but only one of them
+/// runs at any moment, so the order of all steps depends on the seed alone.
+
+final class TurnScheduler {
+    private record Event(long atNanos, long order, Runnable action) {}
+
+    private final PriorityQueue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
+    private final Semaphore schedulersTurn = new Semaphore(0);
+    private long nowNanos;
+    private long scheduled;
+    private int actors;
+    private @Nullable Throwable failure;
+
+    long nowNanos() {
+        return nowNanos;
+    }
+
+    void after(long nanos, Runnable action) {
+        events.add(new Event(nowNanos + nanos, scheduled++, action));
+    }
+
+    void start(Runnable actor) {
+        actors++;
+        after(0, () -> {
+            Thread.ofVirtual().start(() -> {
+                try {
+                    actor.run();
+                } catch (RuntimeException | Error e) {
+                    failure = e;
+                } finally {
+                    actors--;
+                    schedulersTurn.release();
+                }
+            });
+            schedulersTurn.acquireUninterruptibly();
+        });
+    }
+
+    /// Lets the others run until a future is complete. For actors.
+    void await(CompletableFuture<?> future) {
+        var turn = new Semaphore(0);
+        var _ = future.whenComplete((_, _) -> after(0, () -> {
+            turn.release();
+            schedulersTurn.acquireUninterruptibly();
+        }));
+        schedulersTurn.release();
+        turn.acquireUninterruptibly();
+    }
+
+    void pause(long nanos) {
+        var over = new CompletableFuture<Void>();
+        after(nanos, () -> over.complete(null));
+        await(over);
+    }
+
+    /// Runs until all actors have ended.
+    ///
+    /// @throws AssertionError if one of them fails
+    void run() {
+        while (actors > 0 && failure == null) {
+            Event next = events.remove();
+            nowNanos = next.atNanos;
+            next.action.run();
+        }
+        if (failure != null) {
+            throw new AssertionError(failure.getMessage(), failure);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.althing.chaos.keys;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.althing.client.Althing;
+import io.althing.client.AlthingOptions;
+import io.althing.client.error.InvalidRequestException;
+import io.althing.client.error.NotFoundException;
+import io.althing.client.error.RefusedException;
+import io.althing.client.error.UnavailableException;
+import io.althing.client.keys.ShardAdmin;
+import io.althing.client.keys.ShardedKeys;
+import io.althing.client.keys.TransactOptions;
+import io.althing.client.kv.Bytes;
+import io.althing.client.kv.KeyValue;
+import io.althing.client.kv.Keys;
+import io.althing.feature.keys.simulation.MortalNetwork;
+import io.althing.testkit.TestCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+/// Two real clusters with sharded keys.
+
+class ShardedKeysTest {
+    private static final TransactOptions BRIEF = TransactOptions.defaults().withTimeout(Duration.ofMillis(500));
+
+    private static TestCluster home;
+    private static TestCluster second;
+    private static Althing althing;
+    private static ShardAdmin admin;
+
+    @BeforeAll
+    static void start() {
+        home = TestCluster.start(1);
+        second = TestCluster.start(1);
+        althing = home.connect();
+        admin = althing.shards().admin();
+        admin.addCluster("home", List.of(home.endpoint(0).toString()));
+        admin.addCluster("second", List.of(second.endpoint(0).toString()));
+        admin.move(Bytes.of("a"), Bytes.of("n"), "home", _ -> {});
+        admin.move(Bytes.of("n"), Bytes.EMPTY, "second", _ -> {});
+    }
+
+    @AfterAll
+    static void stop() {
+        althing.close();
+        home.close();
+        second.close();
+    }
+
+    private static int put(ShardedKeys shards, TransactOptions options, String value, List<String> keys) {
+        return shards.transact(options, tx -> {
+            keys.forEach(key -> tx.put(key, value));
+            return keys.size();
+        });
+    }
+
+    private static void put(String value, String... keys) {
+        put(althing.shards(), TransactOptions.defaults(), value, List.of(keys));
+    }
+
+    private static String get(String key) {
+        return althing.shards()
+                .transact(tx -> tx.get(key).map(found -> found.value().utf8()).orElse("none"));
+    }
+
+    @Test
+    void aPlainWriteDoesNotReachAShardedKey() {
+        put("sharded", "apart");
+        althing.kv().put("apart", "plain").await();
+        assertThat(get("apart")).isEqualTo("sharded");
+    }
+
+    @Test
+    void aClientWithAnOldMapFollowsARangeThatHasMovedInSlices() {
+        List<String> keys =
+                IntStream.range(1_000, 3_500).mapToObj(i -> "moved/" + i).toList();
+        try (Althing other = home.connect()) {
+            put(other.shards(), TransactOptions.defaults().withTimeout(Duration.ofMinutes(1)), "x", keys);
+            var slices = new ArrayList<Integer>();
+            admin.move(Bytes.of("moved/"), Bytes.of("moved0"), "second", slice -> slices.add(slice.getKeysCount()));
+            assertThat(slices).containsExactly(1_000, 1_000, 500);
+            List<KeyValue> found = other.shards().transact(tx -> tx.scan(Keys.between(Bytes.of("mo"), Bytes.of("mp"))));
+            assertThat(found).extracting(each -> each.key().utf8()).isEqualTo(keys);
+        }
+        assertThat(admin.describe("home").getKeyCount()).isLessThan(100);
+    }
+
+    @Test
+    void aReaderFinishesWhatADeadClientHasDecided() {
+        put("old", "dead", "zombie");
+        var mortal = new MortalNetwork(althing.shards().network());
+        // The map, two timestamps, two prewrites, and the commit of the primary.
+        mortal.liveFor(6);
+        assertThatThrownBy(() ->
+                        put(new ShardedKeys(mortal), TransactOptions.defaults(), "new", List.of("dead", "zombie")))
+                .isInstanceOf(MortalNetwork.Killed.class);
+        assertThat(admin.transactions("second").getTransactionsList())
+                .singleElement()
+                .satisfies(open -> assertThat(open.getLockedKeysList()).containsExactly("zombie"));
+        assertThat(get("zombie")).isEqualTo("new");
+        assertThat(admin.cleanUp()).isPositive();
+        assertThat(admin.cleanUp()).isZero();
+    }
+
+    @Test
+    void anInterruptedMoveIsNamedAndFinishedByTheNextOne() {
+        put("kept", "interrupted");
+        var mortal = new MortalNetwork(althing.shards().network());
+        // The map, the target, the beginning, and the release.
+        mortal.liveFor(4);
+        assertThatThrownBy(() -> new ShardedKeys(mortal).admin().move(Bytes.of("i"), Bytes.of("j"), "second", _ -> {}))
+                .isInstanceOf(MortalNetwork.Killed.class);
+        assertThatThrownBy(() -> althing.shards()
+                        .transact(BRIEF.withTimeout(Duration.ofSeconds(2)), tx -> tx.get("interrupted")))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContainingAll("nothing was written", "run it again");
+        admin.move(Bytes.of("i"), Bytes.of("j"), "second", _ -> {});
+        assertThat(get("interrupted")).isEqualTo("kept");
+    }
+
+    @Test
+    void aClusterThatIsAwayIsNamedAndNothingIsCommitted() {
+        put("before", "away", "yonder");
+        second.stop(0);
+        try (Althing brief = home.connect(AlthingOptions.defaults().timeout(Duration.ofSeconds(3)))) {
+            assertThatThrownBy(
+                            () -> put(brief.shards(), TransactOptions.defaults(), "after", List.of("away", "yonder")))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContainingAll("did not commit", "the cluster second");
+            assertThat(get("away")).isEqualTo("before");
+        } finally {
+            second.restart(0);
+        }
+        assertThat(get("yonder")).isEqualTo("before");
+    }
+
+    @Test
+    void mistakesAreRefused() {
+        assertThatThrownBy(() -> put("x", "0-unassigned"))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("ctl shards move");
+        assertThatThrownBy(() -> put("x", "k".repeat(2_000))).isInstanceOf(InvalidRequestException.class);
+        assertThatThrownBy(() ->
+                        admin.addCluster("third", List.of(second.endpoint(0).toString())))
+                .hasMessageContaining("the cluster second");
+        assertThatThrownBy(() ->
+                        admin.addCluster("home", List.of(second.endpoint(0).toString())))
+                .hasMessageContaining("another one");
+        assertThatThrownBy(() -> admin.move(Bytes.EMPTY, Bytes.EMPTY, "third", _ -> {}))
+                .isInstanceOf(NotFoundException.class);
+        try (Althing wrong = second.connect()) {
+            assertThatThrownBy(() -> wrong.shards().transact(tx -> tx.get("a")))
+                    .hasMessageContaining("connect to the one that does");
+        }
+    }
+}
