@@ -42,6 +42,8 @@ import io.althing.cli.tasks.ActorCommands;
 import io.althing.cli.tasks.TaskCommands;
 import io.althing.cli.shard.KeyTransactionsCommand;
 import io.althing.cli.shard.ShardCommands;
+import io.althing.cli.tasks.ActorCommands;
+import io.althing.cli.tasks.TaskCommands;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.transaction.TransactionCommands;
 import io.althing.cli.zookeeper.ZooKeeperCommands;

@@ -137,11 +137,14 @@ class ArchitectureRulesTest {
                 Map.entry("testkit", "client server platform node raft store feature.coordination feature.kubernetes"),
                 Map.entry("bench", "api client feature.messaging store testkit"),
                 Map.entry("simulation", "raft gossip journal store node platform"),
-                Map.entry("chaos", "client testkit simulation platform raft store node feature.coordination feature.keys.simulation")));
+                Map.entry(
+                        "chaos",
+                        "client testkit simulation platform raft store node feature.coordination"
+                                + " feature.keys.simulation")));
         for (String module : List.copyOf(uses.keySet())) {
             if (module.startsWith("feature.") && CLASSES.containPackage("io.althing." + module + ".simulation")) {
-                // No entry names these, so nothing else uses them.
-                uses.put(module + ".simulation", uses.get(module) + " simulation " + module);
+                // Those of keys and tasks run the code of their clients.
+                uses.put(module + ".simulation", uses.get(module) + " simulation client tasks " + module);
             }
             assertThat(CLASSES.containPackage("io.althing." + module))
                     .as(module)

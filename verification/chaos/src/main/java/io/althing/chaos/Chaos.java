@@ -13,6 +13,7 @@ import io.althing.chaos.load.CallTimeline;
 import io.althing.chaos.load.ClientHistory;
 import io.althing.chaos.load.ClientLoad;
 import io.althing.chaos.load.KeyValueLoad;
+import io.althing.chaos.load.LoadKind;
 import io.althing.chaos.lock.LockLoad;
 import io.althing.chaos.message.TopicLoad;
 import io.althing.chaos.report.AvailabilityGaps;

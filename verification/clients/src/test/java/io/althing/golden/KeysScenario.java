@@ -14,6 +14,7 @@ import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import java.util.List;
 /// Every operation and table of the feature `keys`.
+
 record KeysScenario(Recording log) {
     private static final Bytes A = Bytes.utf8("transacted/a");
     private static final Bytes B = Bytes.utf8("transacted/b");
@@ -45,7 +46,8 @@ record KeysScenario(Recording log) {
     }
 
     private RangeMove begin(Bytes from, Bytes to, String target) {
-        return ((KeysResponse.Moving) administer(new MapChange.BeginMove(new RangeMove(0, from, to, "", target)))).move();
+        return ((KeysResponse.Moving) administer(new MapChange.BeginMove(new RangeMove(0, from, to, "", target))))
+                .move();
     }
 
     private TxId id(long number) {
@@ -67,21 +69,24 @@ record KeysScenario(Recording log) {
         write(new KeysOperation.TakeLock(id(4), new KeyName(false, A), "bob", ""));
         var reads = new ReadSet(List.of(new ReadSet.Point(A, 0)), List.of(new ReadSet.Span(A, B, 0)));
         write(new KeysOperation.CommitOrdinary(holder, log.member.store().revision(), reads, List.of(A), List.of(B)));
-        log.writeRefused(KeysModule.MACHINE.command(new KeysOperation.CommitOrdinary(id(5), 0, reads, List.of(A), List.of())));
+        log.writeRefused(
+                KeysModule.MACHINE.command(new KeysOperation.CommitOrdinary(id(5), 0, reads, List.of(A), List.of())));
         write(new KeysOperation.RollBack(id(6)));
         write(new KeysOperation.CountConflicts(List.of(new KeysOperation.Conflicts(new KeyName(false, A), 2))));
     }
 
     private void sharded() {
         write(new KeysOperation.Observe(timestamp() + 2));
-        write(new KeysOperation.CommitInOneStep(id(10), timestamp(), ReadSet.NONE, List.of(new ShardWrite(A, VALUE), new ShardWrite(B, VALUE))));
+        write(new KeysOperation.CommitInOneStep(
+                id(10), timestamp(), ReadSet.NONE, List.of(new ShardWrite(A, VALUE), new ShardWrite(B, VALUE))));
         TxId primary = id(11);
         TxId secondary = id(12);
         long snapshot = timestamp();
         write(new KeysOperation.Prewrite(primary, snapshot, "here", List.of(new ShardWrite(A, null))));
         write(new KeysOperation.Prewrite(secondary, snapshot, "there", List.of(new ShardWrite(B, A))));
         write(new KeysOperation.Prewrite(id(13), snapshot, "there", List.of(new ShardWrite(VALUE, A))));
-        write(new KeysOperation.ValidateReads(primary, snapshot, timestamp(), new ReadSet(List.of(), List.of(new ReadSet.Span(A, B, 0)))));
+        write(new KeysOperation.ValidateReads(
+                primary, snapshot, timestamp(), new ReadSet(List.of(), List.of(new ReadSet.Span(A, B, 0)))));
         write(new KeysOperation.CommitPrimary(primary, timestamp()));
         write(new KeysOperation.FinishSecondaries(secondary, timestamp()));
         write(new KeysOperation.ForgetDecision(secondary));

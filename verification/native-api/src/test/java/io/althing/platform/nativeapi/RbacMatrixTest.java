@@ -22,6 +22,7 @@ import io.althing.api.v1.ChangeCounterRequest;
 import io.althing.api.v1.CheckConfigRequest;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.CloseSessionRequest;
+import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.CommitRequest;
 import io.althing.api.v1.ConfigFile;
 import io.althing.api.v1.ConfigHistoryRequest;
@@ -46,6 +47,7 @@ import io.althing.api.v1.ExportAuditRequest;
 import io.althing.api.v1.ExtendRequest;
 import io.althing.api.v1.FetchRequest;
 import io.althing.api.v1.FindNamesRequest;
+import io.althing.api.v1.FinishShardRequest;
 import io.althing.api.v1.ForceReleaseRequest;
 import io.althing.api.v1.GetConfigRequest;
 import io.althing.api.v1.GetConsulKeyRequest;
@@ -58,6 +60,9 @@ import io.althing.api.v1.InstanceHealth;
 import io.althing.api.v1.InstanceId;
 import io.althing.api.v1.InstanceState;
 import io.althing.api.v1.KeepSessionAliveRequest;
+import io.althing.api.v1.KeyRead;
+import io.althing.api.v1.KeyTransactionId;
+import io.althing.api.v1.KeyWrite;
 import io.althing.api.v1.ListAuditRequest;
 import io.althing.api.v1.ListCountersRequest;
 import io.althing.api.v1.ListDatacentersRequest;
@@ -73,6 +78,7 @@ import io.althing.api.v1.ListTopicsRequest;
 import io.althing.api.v1.ListTransactionsRequest;
 import io.althing.api.v1.ListZnodesRequest;
 import io.althing.api.v1.ListZooKeeperSessionsRequest;
+import io.althing.api.v1.LockKeyRequest;
 import io.althing.api.v1.LookActivityRequest;
 import io.althing.api.v1.LookRequest;
 import io.althing.api.v1.MethodPolicy;
@@ -83,12 +89,14 @@ import io.althing.api.v1.OpenTaskSessionRequest;
 import io.althing.api.v1.Options;
 import io.althing.api.v1.ParticipateRequest;
 import io.althing.api.v1.PlacementDefinition;
+import io.althing.api.v1.PrewriteRequest;
 import io.althing.api.v1.ProclaimRequest;
 import io.althing.api.v1.PublishConfigRequest;
 import io.althing.api.v1.PublishRequest;
 import io.althing.api.v1.PublishedConfig;
 import io.althing.api.v1.PutConsulKeyRequest;
 import io.althing.api.v1.PutNamespaceSettingsRequest;
+import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadRegistryRequest;
 import io.althing.api.v1.RegisterInstanceRequest;
 import io.althing.api.v1.RegisterTaskNodeRequest;
@@ -121,6 +129,7 @@ import io.althing.api.v1.SetZnode;
 import io.althing.api.v1.SettleRequest;
 import io.althing.api.v1.Settlement;
 import io.althing.api.v1.StackRequest;
+import io.althing.api.v1.ShardsGrpc;
 import io.althing.api.v1.StartCanaryRequest;
 import io.althing.api.v1.SubscribeRequest;
 import io.althing.api.v1.TakePermitsRequest;
@@ -132,6 +141,7 @@ import io.althing.api.v1.Topic;
 import io.althing.api.v1.TopicMessage;
 import io.althing.api.v1.TransactionKind;
 import io.althing.api.v1.TransactionsGrpc;
+import io.althing.api.v1.ValidateReadsRequest;
 import io.althing.api.v1.WatchConfigRequest;
 import io.althing.api.v1.WatchedConfig;
 import io.althing.api.v1.WriteZnodesRequest;
@@ -429,6 +439,7 @@ class RbacMatrixTest {
         messagingRules(rules);
         stackRules(rules);
         taskRules(rules);
+        keyTransactionRules(rules);
         znodeRules(rules);
         consulRules(rules);
         rules.put("althing.v1.RedisKeys/ListLocks", new Rule(Needs.LOGIN, Empty.getDefaultInstance()));
@@ -447,6 +458,68 @@ class RbacMatrixTest {
         rules.put("althing.v1.Limits/Set", new Rule(Needs.ROOT, SetLimitsRequest.getDefaultInstance()));
         rules.put("althing.v1.Limits/List", new Rule(Needs.ROOT, ListLimitsRequest.getDefaultInstance()));
         rules.put("althing.v1.Activity/Look", new Rule(Needs.ROOT, LookActivityRequest.getDefaultInstance()));
+    }
+
+    private static void keyTransactionRules(Map<String, Rule> rules) {
+        var id = KeyTransactionId.newBuilder().setId(1).setDeadlineMillis(1).build();
+        var write = KeyWrite.newBuilder().setKey(bytes("k"));
+        var finish = FinishShardRequest.newBuilder().setTransaction(id).build();
+        String keys = "althing.v1.KeyTransactions/";
+        rules.put(
+                keys + "Read",
+                new Rule(
+                        Needs.READ,
+                        ReadKeysRequest.newBuilder().setKey(bytes("k")).build()));
+        rules.put(
+                keys + "Lock",
+                new Rule(
+                        Needs.WRITE,
+                        LockKeyRequest.newBuilder()
+                                .setTransaction(id)
+                                .setKey(bytes("k"))
+                                .build()));
+        rules.put(
+                keys + "Commit",
+                new Rule(
+                        Needs.READ_AND_WRITE,
+                        CommitKeysRequest.newBuilder()
+                                .setTransaction(id)
+                                .addWrites(write)
+                                .addReads(KeyRead.newBuilder().setKey(bytes("k")))
+                                .build()));
+        rules.put(keys + "Rollback", new Rule(Needs.LOGIN, id));
+        rules.put(keys + "List", new Rule(Needs.ROOT, Empty.getDefaultInstance()));
+        ShardsGrpc.getServiceDescriptor()
+                .getMethods()
+                .forEach(method ->
+                        rules.put(method.getFullMethodName(), new Rule(Needs.ROOT, Empty.getDefaultInstance())));
+        Map.<String, Message>of(
+                        "Timestamp",
+                        Empty.getDefaultInstance(),
+                        "GetMap",
+                        Empty.getDefaultInstance(),
+                        "Prewrite",
+                        PrewriteRequest.newBuilder()
+                                .setTransaction(id)
+                                .addWrites(write)
+                                .build(),
+                        "CommitPrimary",
+                        finish,
+                        "Finish",
+                        finish,
+                        "GetOutcome",
+                        id,
+                        "Forget",
+                        id)
+                .forEach((call, request) -> rules.put("althing.v1.Shards/" + call, new Rule(Needs.WRITE, request)));
+        rules.put(
+                "althing.v1.Shards/Validate",
+                new Rule(
+                        Needs.READ_AND_WRITE,
+                        ValidateReadsRequest.newBuilder()
+                                .setTransaction(id)
+                                .addReads(KeyRead.newBuilder().setKey(bytes("k")))
+                                .build()));
     }
 
     /// All calls are authorised like the key `task-workers`.
@@ -1000,6 +1073,7 @@ class RbacMatrixTest {
                 "topic/",
                 "topic-settings/",
                 "consumer-group/",
+                "shards/keys/",
                 "transaction/",
                 "transaction-worker/")) {
             auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
@@ -1013,6 +1087,10 @@ class RbacMatrixTest {
         auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                 .setName(name(caller))
                 .setPerm(Permission.newBuilder().setPermType(type).setKey(bytes("task-workers")))
+                .build());
+        auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                .setName(name(caller))
+                .setPerm(Permission.newBuilder().setPermType(type).setKey(bytes("shards/transactions")))
                 .build());
         auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
                 .setUser(name(caller))

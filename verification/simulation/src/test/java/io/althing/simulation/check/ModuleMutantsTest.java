@@ -64,7 +64,8 @@ class ModuleMutantsTest {
 
     @Test
     void theChecksOfTransactionsOverKeysNoticeEachBug() throws ReflectiveOperationException {
-        assertThat(unnoticed("keys-", 8, KeysRunTest.class, "transactionsHaveNoAnomaly")).isEmpty();
+        assertThat(unnoticed("keys-", 8, KeysRunTest.class, "transactionsHaveNoAnomaly"))
+                .isEmpty();
     }
 
     @Test
