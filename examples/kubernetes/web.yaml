@@ -45,6 +45,9 @@ spec:
             - {name: http, containerPort: 8080}
           readinessProbe:
             httpGet: {path: /, port: http}
+          # Other nodes learn late that a pod ends if they are busy, or if their member has just failed.
+          lifecycle:
+            preStop: {sleep: {seconds: 5}}
           volumeMounts:
             - {name: program, mountPath: /app}
       volumes:
