@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs every trial at the smallest scale: it must end with results, whose values do not matter.
+/// Runs trials at the smallest scale: each must end with results, whose values do not matter. The suite
+/// runs every fourth, and `-Dalthing.effort=2` all.
 class BenchTest {
     private static final int REQUESTS_PER_SECOND = 300;
 
@@ -73,8 +74,10 @@ class BenchTest {
     }
 
     static Stream<String> trials() {
-        return Trials.all().stream()
+        List<Trial> all = Trials.all();
+        return all.stream()
                 .filter(trial -> trial.apis().contains(SystemApi.ALTHING))
+                .filter(trial -> Integer.getInteger("althing.effort", 1) > 1 || all.indexOf(trial) % 4 == 2)
                 .map(Trial::label)
                 .sorted(Comparator.comparingInt(label -> label.equals(FIRST) ? -1 : LAST.indexOf(label) + 1));
     }

@@ -216,7 +216,7 @@ class SnapshotTest {
     @Test
     void aSnapshotHasTheRevisionOfTheClusterAlsoWithoutEtcdKeys() throws IOException {
         Path file = root.resolve("locks.db");
-        try (ProcessCluster cluster = new ProcessCluster(root, 1).startAll()) {
+        try (ProcessCluster cluster = new ProcessCluster(root, 1, "--bcrypt-cost", "4").startAll()) {
             // Taking and releasing a lock leaves no key.
             CtlRunner.output("lock", "--endpoints", cluster.endpoint(0), "job", "--", "true");
             long revision = cluster.metric(0, "etcd_debugging_mvcc_current_revision");

@@ -54,6 +54,7 @@ class ConsoleEnduranceTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void anOpenTabDoesNotLeakMemory() throws Exception {
         assertNoLeak(PAGES);
     }

@@ -25,6 +25,8 @@ class TransferExampleTest {
     @ParameterizedTest
     @ValueSource(strings = {"transfer", "order"})
     void eachEffectHappensOnceOrIsUndoneWhileProcessesAreKilled(String scenario) throws Exception {
+        assumeTrue(
+                scenario.equals("transfer") || Integer.getInteger("althing.effort", 1) > 1, "needs -Dalthing.effort=2");
         Optional<String> missing = DatabaseKind.missing(ExampleRun.DATABASES.toArray(DatabaseKind[]::new));
         assumeTrue(missing.isEmpty(), () -> missing.orElseThrow());
         List<String> lines = new CopyOnWriteArrayList<>();

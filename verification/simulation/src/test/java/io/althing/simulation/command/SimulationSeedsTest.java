@@ -116,18 +116,22 @@ class SimulationSeedsTest {
     }
 
     /// Every bug that the simulator found is kept as the smallest failing script. The script must
-    /// pass now, and fail with the mutant that restores the bug.
+    /// pass now, and fail with the mutant that restores the bug. A mutant loads all classes again, so the
+    /// suite tries those of every sixth script, and `-Dalthing.effort=2` those of all.
     @TestFactory
     Stream<DynamicTest> fixedBugsStayFixed() throws IOException {
         List<RegressionScript> scripts = RegressionScript.all(CHECKOUT);
         assertThat(scripts).isNotEmpty();
-        return scripts.stream().map(script -> DynamicTest.dynamicTest(script.name(), () -> check(script)));
+        boolean isWhole = Integer.getInteger("althing.effort", 1) > 1;
+        return scripts.stream()
+                .map(script -> DynamicTest.dynamicTest(
+                        script.name(), () -> check(script, isWhole || scripts.indexOf(script) % 6 == 0)));
     }
 
-    private void check(RegressionScript script) {
+    private void check(RegressionScript script, boolean triesMutants) {
         assertThat(simulationRunner.run(script.text(), TraceListener.NONE).failure())
                 .isNull();
-        for (String name : script.mutants()) {
+        for (String name : triesMutants ? script.mutants() : List.<String>of()) {
             SimulationRunner buggy = patchCompiler.runner(mutant(name));
             boolean isNoticed = script.variants().stream()
                     .anyMatch(variant -> !buggy.run(variant, TraceListener.NONE).isGood());

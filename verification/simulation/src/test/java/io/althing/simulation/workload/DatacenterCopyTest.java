@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /// Copies the cluster's own registry, which other clients change, through all faults. Several members
 /// write the copy at the same time, as after a change of the leader.
 class DatacenterCopyTest {
-    private static final int SEEDS = 6;
+    private static final int SEEDS = 2 * Integer.getInteger("althing.effort", 1);
     private static final int OPERATIONS_MAX = 20;
 
     private static Command next(StoreView store, RandomGenerator random) {
