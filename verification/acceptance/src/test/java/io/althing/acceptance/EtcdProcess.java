@@ -61,8 +61,6 @@ public final class EtcdProcess implements AutoCloseable {
         }
         List<String> command = new ArrayList<>(List.of(
                 program,
-                // Each call of etcdctl logs in.
-                "--bcrypt-cost=4",
                 "--bcrypt-cost=4",
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
