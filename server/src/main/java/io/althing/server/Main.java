@@ -143,7 +143,8 @@ public final class Main {
                             : DriftOptions.isSelected(arguments)
                                     ? DriftOptions.USAGE
                                     : AgentProcess.usage()
-                                            + "\nWith --stack, it watches a stack for drift: see `althing agent --stack --help`."
+                                            + "\nWith --stack, it watches a stack for drift:"
+                                            + " see `althing agent --stack --help`."
                                             + "\nWith --node and no name, it is a node of Kubernetes:"
                                             + " see `althing agent --node --help`.\n");
             return;

@@ -13,7 +13,6 @@ import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CompletionCommand;
 import io.althing.cli.command.ContextCommands;
 import io.althing.cli.command.Subcommand;
-import io.althing.cli.config.ConfigCommands;
 import io.althing.cli.consul.ConsulKeyCommands;
 import io.althing.cli.coordination.ElectCommand;
 import io.althing.cli.coordination.IdCommands;
@@ -30,21 +29,7 @@ import io.althing.cli.kv.PutCommand;
 import io.althing.cli.kv.TreeCommand;
 import io.althing.cli.kv.TxnCommand;
 import io.althing.cli.kv.WatchCommand;
-import io.althing.cli.messaging.GroupCommands;
-import io.althing.cli.messaging.TopicCommands;
-import io.althing.cli.object.ObjectCommands;
-import io.althing.cli.services.AgentsCommand;
-import io.althing.cli.services.DatacentersCommand;
-import io.althing.cli.services.ServiceCommands;
-import io.althing.cli.shard.KeyTransactionsCommand;
-import io.althing.cli.shard.ShardCommands;
-import io.althing.cli.stack.StackCommands;
-import io.althing.cli.state.StateCommands;
-import io.althing.cli.tasks.ActorCommands;
-import io.althing.cli.tasks.TaskCommands;
 import io.althing.cli.terminal.Terminal;
-import io.althing.cli.transaction.TransactionCommands;
-import io.althing.cli.zookeeper.ZooKeeperCommands;
 import io.althing.client.error.AlthingException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -126,7 +111,7 @@ public final class Cli {
     private List<Subcommand> all() {
         List<Subcommand> all = new ArrayList<>(data());
         all.addAll(coordination());
-        all.addAll(applications());
+        all.addAll(ApplicationCommands.all(terminal));
         all.addAll(cluster());
         all.addAll(more);
         all.addAll(own());
@@ -241,69 +226,6 @@ public final class Cli {
                         "id",
                         () -> IdCommands.of(terminal),
                         "Unique ids: snowflake, segment, sequence, uuid, ulid; decode shows the parts of an id."));
-    }
-
-    private List<Subcommand> applications() {
-        return List.of(
-                Subcommand.of(
-                        "services",
-                        () -> ServiceCommands.of(terminal),
-                        "The service registry: list, show, register, set-state, drain, deregister,"
-                                + " watch, subscribers."),
-                Subcommand.of(
-                        "config",
-                        () -> ConfigCommands.of(terminal),
-                        "Configuration of applications: publish, get, list, show, history, diff, rollback, remove,"
-                                + " end-canary, edit, review, release, render, export, import."),
-                Subcommand.of(
-                        "tasks",
-                        () -> TaskCommands.of(terminal),
-                        "Recent calls of tasks and actors; objects, nodes, jobs, groups."),
-                Subcommand.of(
-                        "actors", () -> ActorCommands.of(terminal), "Actors with their nodes and incarnations; kill."),
-                Subcommand.of(
-                        "stack",
-                        () -> StackCommands.of(terminal),
-                        "Terraform configurations: plan, apply, destroy, drift, import, output, graph, recover."),
-                Subcommand.of("object", () -> ObjectCommands.of(terminal), "Objects of Kubernetes: history, restore."),
-                Subcommand.of(
-                        "state",
-                        () -> StateCommands.of(terminal),
-                        "States of Terraform: list, show, history, diff, restore, unlock, drift, approve, and more."),
-                Subcommand.of(
-                        "shards",
-                        () -> ShardCommands.of(terminal),
-                        "Keys across clusters: list, add, move, get, put, del, clean-up."),
-                Subcommand.of(
-                        "key-transactions",
-                        () -> new KeyTransactionsCommand(terminal),
-                        "Show which transactions over keys wait for which, and the keys with most conflicts."),
-                Subcommand.of(
-                        "tx",
-                        () -> TransactionCommands.of(terminal),
-                        "Transactions across services: list, show, retry, resolve, commit, rollback."),
-                Subcommand.of(
-                        "topic",
-                        () -> TopicCommands.of(terminal),
-                        "Topics of messages: create, quota, retention, list, delete, publish, read."),
-                Subcommand.of(
-                        "group",
-                        () -> GroupCommands.of(terminal),
-                        "Consumer groups of topics: create, list, delete, seek, replay."),
-                Subcommand.of(
-                        "datacenters",
-                        () -> new DatacentersCommand(terminal),
-                        "Show the data centres whose services are known here, and how current that is."),
-                Subcommand.of(
-                        "agents",
-                        () -> new AgentsCommand(terminal),
-                        "Show the agents, which run beside applications: their health, as their peers see it, and"
-                                + " their number of instances."),
-                Subcommand.of(
-                        "zk",
-                        () -> ZooKeeperCommands.of(terminal),
-                        "The tree of ZooKeeper's clients: ls, get, stat, create, set, rm, rmr, sessions; and import,"
-                                + " mirror, verify to move in from ZooKeeper."));
     }
 
     private List<Subcommand> cluster() {

@@ -10,7 +10,6 @@ import io.althing.store.data.WorkBudget;
 import io.althing.store.keyspace.LeaseEntry;
 import io.althing.store.keyspace.PendingKeyspace;
 import io.althing.store.module.EntryTime;
-import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
@@ -167,8 +166,8 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
-    public KeyspaceView clientKeys() {
-        return new ModuleWorkspace(module, pendingState.clients(), pendingState, moduleApplier);
+    public List<KeyValue> clientKeys(KeyRange range, int limit) {
+        return pendingState.clients().rangeWithoutValues(range, limit);
     }
 
     @Override

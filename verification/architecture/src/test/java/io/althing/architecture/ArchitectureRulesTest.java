@@ -143,8 +143,8 @@ class ArchitectureRulesTest {
                                 + " feature.keys.simulation")));
         for (String module : List.copyOf(uses.keySet())) {
             if (module.startsWith("feature.") && CLASSES.containPackage("io.althing." + module + ".simulation")) {
-                // Those of keys and tasks run the code of their clients.
-                uses.put(module + ".simulation", uses.get(module) + " simulation client tasks " + module);
+                // Only chaos names one of these.
+                uses.put(module + ".simulation", uses.get(module) + " simulation " + module);
             }
             assertThat(CLASSES.containPackage("io.althing." + module))
                     .as(module)
@@ -152,6 +152,8 @@ class ArchitectureRulesTest {
         }
         // Consul's sessions end with health checks.
         uses.merge("feature.consul.simulation", " feature.registry", String::concat);
+        // It runs the transactions of the SDK.
+        uses.merge("feature.keys.simulation", " client", String::concat);
         // It runs the reference counting of the runtime.
         uses.merge("feature.tasks.simulation", " tasks", String::concat);
         Map<String, String> modules = new HashMap<>();
@@ -266,6 +268,8 @@ class ArchitectureRulesTest {
                 "com.github.difflib..",
                 "org.snakeyaml.engine..",
                 "org.apache.zookeeper..",
+                // Signs requests to a broker of RocketMQ.
+                "javax.crypto..",
                 // HTTP over Unix sockets.
                 "io.netty..",
                 "java..",
@@ -412,7 +416,10 @@ class ArchitectureRulesTest {
                         .that()
                         .resideInAnyPackage("io.althing.simulation..", "io.althing.feature.*.simulation..")
                         .and()
-                        .resideOutsideOfPackages("io.althing.simulation.command..", "io.althing.simulation.patch.."))
+                        .resideOutsideOfPackages("io.althing.simulation.command..", "io.althing.simulation.patch..")
+                        .and()
+                        // It has a thread for each blocking client, and lets only one of them run at a time.
+                        .doNotHaveSimpleName("TurnScheduler"))
                 .because("a seed must give the same run on every machine"));
     }
 

@@ -71,7 +71,8 @@ class HermitageTest {
             new Case(
                     "OTV",
                     false,
-                    "1 put 1 11, 1 put 2 19, 2 put 1 12, 1 commit, 3 get 1, 2 put 2 18, 3 get 2, 2 commit, 3 scan, 3 commit",
+                    "1 put 1 11, 1 put 2 19, 2 put 1 12, 1 commit, 3 get 1, 2 put 2 18,"
+                            + " 3 get 2, 2 commit, 3 scan, 3 commit",
                     run -> !run.read(3).equals("11 19 11 19")),
             new Case(
                     "PMP",

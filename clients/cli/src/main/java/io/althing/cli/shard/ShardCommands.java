@@ -1,6 +1,5 @@
 package io.althing.cli.shard;
 
-import com.google.protobuf.ByteString;
 import io.althing.api.v1.ShardMap;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
@@ -36,8 +35,8 @@ public final class ShardCommands {
                 new CleanUp(terminal));
     }
 
-    private static String cell(ByteString key, String whenEmpty) {
-        return key.isEmpty() ? whenEmpty : EscapedText.cell(Bytes.of(key));
+    private static String cell(Bytes key, String whenEmpty) {
+        return key.isEmpty() ? whenEmpty : EscapedText.cell(key);
     }
 
     private static final class ShowMap extends ClusterCommand {
@@ -79,19 +78,22 @@ public final class ShardCommands {
                 for (int i = 0; i < map.getRangesCount(); i++) {
                     String cluster = map.getRanges(i).getCluster();
                     table.row(
-                            cell(map.getRanges(i).getFrom(), "(start)"),
+                            cell(Bytes.of(map.getRanges(i).getFrom()), "(start)"),
                             cell(endOf(map, i), "(end)"),
                             cluster.isEmpty() ? "(none)" : cluster);
                 }
             }
             if (map.hasMove()) {
-                commonOptions.print("\nKeys from " + cell(map.getMove().getFrom(), "the start") + " on are moving to "
-                        + map.getMove().getTarget() + ". If 'ctl shards move' was interrupted, run it again.");
+                commonOptions.print(
+                        "\nKeys from " + cell(Bytes.of(map.getMove().getFrom()), "the start") + " on are moving to "
+                                + map.getMove().getTarget() + ". If 'ctl shards move' was interrupted, run it again.");
             }
         }
 
-        private static ByteString endOf(ShardMap map, int range) {
-            return range + 1 < map.getRangesCount() ? map.getRanges(range + 1).getFrom() : ByteString.EMPTY;
+        private static Bytes endOf(ShardMap map, int range) {
+            return range + 1 < map.getRangesCount()
+                    ? Bytes.of(map.getRanges(range + 1).getFrom())
+                    : Bytes.EMPTY;
         }
 
         private void printStructured(ShardMap map) {
@@ -101,7 +103,7 @@ public final class ShardCommands {
             for (int i = 0; i < map.getRangesCount(); i++) {
                 var range = Json.object("cluster", map.getRanges(i).getCluster());
                 Json.add(range, "from", Bytes.of(map.getRanges(i).getFrom()));
-                Json.add(range, "to", Bytes.of(endOf(map, i)));
+                Json.add(range, "to", endOf(map, i));
                 commonOptions.print(range);
             }
             if (map.hasMove()) {
@@ -186,7 +188,7 @@ public final class ShardCommands {
                             cluster,
                             slice ->
                                     commonOptions.printNote(keys.addAndGet(slice.getKeysCount()) + " keys moved, up to "
-                                            + cell(slice.getMove().getTo(), "the end")));
+                                            + cell(Bytes.of(slice.getMove().getTo()), "the end")));
             commonOptions.print("The cluster " + cluster + " has the range.", "cluster", cluster, "keys", keys.get());
         }
     }

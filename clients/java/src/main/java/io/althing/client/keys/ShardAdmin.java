@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /// clusters. Each may be repeated after a failure.
 
 public final class ShardAdmin {
-    /// Longer than a lock stays that nobody resolves.
+    /// Much longer than the lock of a prewrite blocks others.
     private static final Duration SLICE_TIME = Duration.ofSeconds(30);
 
     private final ShardRouter router;

@@ -109,7 +109,7 @@ public final class Stack implements AutoCloseable {
         StackContext context =
                 new StackContext(configuration, graph, inputs, pool, options.parallelism(), new AtomicBoolean());
         try {
-            new ConfigCheck(context, errors).run();
+            new StackValidation(context, errors).run();
         } catch (RuntimeException e) {
             pool.close();
             throw e;

@@ -4,7 +4,10 @@ import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserRole;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 
@@ -73,9 +76,9 @@ public interface Workspace extends KeyspaceView {
     /// [StateMachineModule#leaseEnded] is called for other modules, not for this one.
     void endLease(long id);
 
-    /// Returns the ordinary keys of clients, with the changes of the command under way. The module
-    /// must require the permission for what it reveals of them.
-    default KeyspaceView clientKeys() {
+    /// Returns at most `limit` of the clients' ordinary keys in a range, without their values. The
+    /// module must require the permission for what it reveals of them.
+    default List<KeyValue> clientKeys(KeyRange range, int limit) {
         throw new IllegalStateException("only the workspace of a whole state machine has the clients' keys");
     }
 

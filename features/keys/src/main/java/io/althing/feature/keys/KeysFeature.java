@@ -2,8 +2,8 @@ package io.althing.feature.keys;
 
 import io.althing.api.v1.KeyTransactionsGrpc;
 import io.althing.api.v1.ShardsGrpc;
-import io.althing.feature.keys.service.MemberReplica;
 import io.althing.feature.keys.service.UnaryMethods;
+import io.althing.feature.keys.service.nativeapi.MemberReplica;
 import io.althing.feature.keys.state.KeysModule;
 import io.althing.feature.keys.state.KeysOperation;
 import io.althing.platform.ProtocolContext;

@@ -4,7 +4,6 @@ import io.althing.platform.state.Refusal;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
-import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +24,6 @@ final class OrdinaryCommit {
             throw Refusal.Kind.INVALID_ARGUMENT.because(
                     "the snapshot is no revision of this cluster: send that of a read");
         }
-        KeyspaceView clients = keys.clientKeys();
         boolean hasLocks = !KeysTables.OPEN.all().isEmpty(keys);
         for (List<Bytes> written : List.of(commit.puts(), commit.deletes())) {
             for (Bytes key : written) {
@@ -35,12 +33,12 @@ final class OrdinaryCommit {
                         && !holder.equals(commit.transaction())) {
                     return new KeysResponse.Conflict(name, true);
                 }
-                if (commit.snapshot() != 0 && lastChange(keys, clients, key) > commit.snapshot()) {
+                if (commit.snapshot() != 0 && lastChange(keys, key) > commit.snapshot()) {
                     return new KeysResponse.Conflict(name, false);
                 }
             }
         }
-        if (changedRead(clients, commit.reads(), commit.snapshot()) instanceof Bytes key) {
+        if (changedRead(keys, commit.reads(), commit.snapshot()) instanceof Bytes key) {
             return new KeysResponse.Conflict(new KeyName(false, key), false);
         }
         commit.deletes().forEach(key -> KeysTables.DELETIONS.add(keys, rowOf(key)));
@@ -52,8 +50,8 @@ final class OrdinaryCommit {
 
     /// A deleted key leaves nothing behind that apply may read, so for a missing key this returns
     /// the last deletion of any key with its hash.
-    private static long lastChange(KeyspaceView keys, KeyspaceView clients, Bytes key) {
-        long revision = revisionOf(clients, key);
+    private static long lastChange(Workspace keys, Bytes key) {
+        long revision = revisionOf(keys, key);
         var deletion = revision == 0 ? KeysTables.DELETIONS.row(keys, rowOf(key)) : null;
         return deletion == null ? revision : deletion.modRevision();
     }
@@ -62,21 +60,21 @@ final class OrdinaryCommit {
         return Math.floorMod(Arrays.hashCode(key.array()), DELETION_ROWS);
     }
 
-    private static long revisionOf(KeyspaceView clients, Bytes key) {
-        List<KeyValue> found = clients.rangeWithoutValues(KeyRange.single(key), 1);
+    private static long revisionOf(Workspace keys, Bytes key) {
+        List<KeyValue> found = keys.clientKeys(KeyRange.single(key), 1);
         return found.isEmpty() ? 0 : found.getFirst().modRevision();
     }
 
     /// Returns a key that has changed, or the first key of a range that has lost one; null if there
     /// is none.
-    private static @Nullable Bytes changedRead(KeyspaceView clients, ReadSet reads, long snapshot) {
+    private static @Nullable Bytes changedRead(Workspace keys, ReadSet reads, long snapshot) {
         for (ReadSet.Point point : reads.points()) {
-            if (revisionOf(clients, point.key()) != point.revision()) {
+            if (revisionOf(keys, point.key()) != point.revision()) {
                 return point.key();
             }
         }
         for (ReadSet.Span span : reads.spans()) {
-            List<KeyValue> pairs = clients.rangeWithoutValues(span.range(), span.count() + 1);
+            List<KeyValue> pairs = keys.clientKeys(span.range(), span.count() + 1);
             for (KeyValue pair : pairs) {
                 if (pair.modRevision() > snapshot) {
                     return pair.key();

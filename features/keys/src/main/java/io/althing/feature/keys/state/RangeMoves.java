@@ -109,7 +109,7 @@ public final class RangeMoves {
         }
         if (home.ranges().assign(wanted.range(), wanted.target()).pieces().size() > KeysLimits.RANGES_MAX) {
             throw Refusal.Kind.FAILED_PRECONDITION.because("a map has at most " + KeysLimits.RANGES_MAX
-                    + " ranges: move neighbours to the same cluster first");
+                    + " ranges: move adjacent ranges to the same cluster first");
         }
         Bytes from = home.ranges().ownerOf(wanted.from()).equals(wanted.target())
                 ? Objects.requireNonNull(home.ranges().endOf(wanted.from()))
@@ -134,9 +134,9 @@ public final class RangeMoves {
             return new KeysResponse.Moving(part.leaving());
         }
         if (!part.served().isOwnedBy(move.range(), part.name())) {
-            throw Refusal.Kind.FAILED_PRECONDITION.because(
-                    "the cluster " + part.name()
-                            + " does not serve the range that the map assigns to it: check whether one of them was restored from a backup");
+            throw Refusal.Kind.FAILED_PRECONDITION.because("the cluster " + part.name()
+                    + " does not serve the range that the map assigns to it:"
+                    + " check whether a cluster was restored from a backup");
         }
         // Locks that are committed meanwhile add keys, so the slice can only become shorter.
         RangeMove slice =

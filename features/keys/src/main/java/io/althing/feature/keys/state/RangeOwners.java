@@ -40,7 +40,7 @@ public record RangeOwners(List<Piece> pieces) {
         return one == null || (other != null && other.compareTo(one) < 0) ? other : one;
     }
 
-    /// Returns this with another owner of a range. Neighbours with the same owner become one piece.
+    /// Returns this with another owner of a range. Adjacent pieces with the same owner become one piece.
     RangeOwners assign(KeyRange range, String cluster) {
         var owners = new TreeMap<Bytes, String>();
         pieces.stream()

@@ -24,13 +24,13 @@ import java.util.Map;
 import java.util.Set;
 
 /// Finds the errors that do not depend on variables or on the state, all in one pass.
-final class ConfigCheck {
+final class StackValidation {
     private final StackContext context;
     private final Diagnostics errors;
     private final Map<String, BlockSchema> schemas = new HashMap<>();
     private final Set<String> missingProviders = new HashSet<>();
 
-    ConfigCheck(StackContext context, Diagnostics errors) {
+    StackValidation(StackContext context, Diagnostics errors) {
         this.context = context;
         this.errors = errors;
     }

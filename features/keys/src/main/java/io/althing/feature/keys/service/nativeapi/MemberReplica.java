@@ -1,7 +1,8 @@
-package io.althing.feature.keys.service;
+package io.althing.feature.keys.service.nativeapi;
 
 import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.CommitRequest;
+import io.althing.feature.keys.service.KeysReplica;
 import io.althing.feature.keys.state.ConflictTallies;
 import io.althing.feature.keys.state.KeyName;
 import io.althing.feature.keys.state.KeysModule;
@@ -22,7 +23,6 @@ import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
-import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.Command;
@@ -90,8 +90,9 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
     public CompletableFuture<CommandResult.Range> readOrdinary(Caller caller, RangePageQuery query) {
         boolean isApplied =
                 query.revision() != 0 && query.revision() <= member.store().revision();
-        CompletableFuture<StoreView> ready =
-                isApplied ? CompletableFuture.completedFuture(member.store()) : ask(member::awaitLinearizable);
+        CompletableFuture<Boolean> ready = isApplied
+                ? CompletableFuture.completedFuture(true)
+                : state.read(caller, ReadPermission.ANY_USER, Consistency.LINEARIZABLE, _ -> true);
         // The query limits the size of a page.
         return ready.thenCompose(_ -> MemberReplica.<CommandResult>ask(
                         reply -> member.readLocal(caller, query, MemoryBudget.UNBOUNDED, reply)))
