@@ -57,15 +57,20 @@ final class CheckedStore {
         };
     }
 
+    /// That of the golden log, some of whose requests succeed only in their term.
+    long term() {
+        return Math.max(1, store.applied().term());
+    }
+
     /// Applies entries to an empty store without checks.
     void begin(List<GoldenLog.Entry> entries) {
         for (Store each : List.of(store, replica)) {
             long index = 0;
             for (GoldenLog.Entry entry : entries) {
                 while (++index < entry.index()) {
-                    each.apply(1, index, List.of());
+                    each.apply(entry.term(), index, List.of());
                 }
-                each.apply(1, index, entry.timeMillis(), entry.commands());
+                each.apply(entry.term(), index, entry.timeMillis(), entry.commands());
             }
             each.publish();
         }
@@ -77,7 +82,7 @@ final class CheckedStore {
         long index = before.index() + 1;
         long nanos = -THREADS.getCurrentThreadCpuTime();
         long allocated = -THREADS.getCurrentThreadAllocatedBytes();
-        CommandResult result = store.apply(1, index, timeMillis, entry).getFirst();
+        CommandResult result = store.apply(term(), index, timeMillis, entry).getFirst();
         nanos += THREADS.getCurrentThreadCpuTime();
         allocated += THREADS.getCurrentThreadAllocatedBytes();
         store.publish();
@@ -96,7 +101,7 @@ final class CheckedStore {
     }
 
     private void replicate(long index, long timeMillis, List<Command> entry) {
-        replica.apply(1, index, timeMillis, entry);
+        replica.apply(term(), index, timeMillis, entry);
         require(replica.stateHash() == store.stateHash(), "another member reaches another state", index);
         if (index % REPLICA_PUBLISHES_AFTER == 0) {
             replica.publish();

@@ -178,7 +178,7 @@ final class FuzzRun {
         if (kind < 3) {
             send(new Command.RevokeLease(pick(ids)));
         } else {
-            last = new Command.ExpireLeases(1, kind == 3 ? ids : List.of(pick(ids)));
+            last = new Command.ExpireLeases(checked.term(), kind == 3 ? ids : List.of(pick(ids)));
             apply((Command) last);
         }
     }

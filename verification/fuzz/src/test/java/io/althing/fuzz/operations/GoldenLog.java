@@ -27,7 +27,7 @@ import java.util.zip.InflaterInputStream;
 record GoldenLog(List<Entry> entries, List<Example> examples) {
     private static final String FILE = "clients/src/test/resources/golden/level-" + FeatureLevel.NEWEST + ".golden";
 
-    record Entry(long index, long timeMillis, List<Command> commands) {}
+    record Entry(long term, long index, long timeMillis, List<Command> commands) {}
 
     /// @param entry the place of its entry in [#entries]
     /// @param position of its command in that entry
@@ -45,7 +45,11 @@ record GoldenLog(List<Entry> entries, List<Example> examples) {
                 if (entry.kind() == EntryKind.COMMAND) {
                     var batch = CommandBatch.decode(entry.payload());
                     log.add(
-                            new Entry(entry.index(), batch.timeMillis(), LogEntryHandler.decodeCommands(batch)),
+                            new Entry(
+                                    entry.term(),
+                                    entry.index(),
+                                    batch.timeMillis(),
+                                    LogEntryHandler.decodeCommands(batch)),
                             targets);
                 }
             }
@@ -86,7 +90,7 @@ record GoldenLog(List<Entry> entries, List<Example> examples) {
     List<Entry> before(Example example) {
         var all = new ArrayList<>(entries.subList(0, example.entry));
         Entry own = entries.get(example.entry);
-        all.add(new Entry(own.index, own.timeMillis, own.commands.subList(0, example.position)));
+        all.add(new Entry(own.term, own.index, own.timeMillis, own.commands.subList(0, example.position)));
         return all;
     }
 }

@@ -23,9 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 class OperationsFuzzTest {
     private static final int SEEDS_PER_TARGET = 3;
 
-    /// Of so many further seeds for each example of the golden log, those run that aim at an operation
-    /// that has never succeeded.
-    private static final long SEEDS_PER_EXAMPLE = 60;
+    /// Of so many further seeds, those run that aim at an operation that has never succeeded.
+    private static final int MORE_SEEDS = 3_000;
 
     /// What is not expected among the accepted requests.
     private static final Set<Class<?>> NOT_GENERATED = Set.of(
@@ -48,7 +47,7 @@ class OperationsFuzzTest {
         if (Long.getLong("althing.fuzz.minutes", 1) == 0) {
             neverAccepted.clear();
         }
-        LongStream.range(1_000, 1_000 + SEEDS_PER_EXAMPLE * log.examples().size())
+        LongStream.range(1_000, 1_000 + MORE_SEEDS)
                 .mapToObj(seed -> FuzzRun.Start.of(seed, targets, log))
                 // Runs from an example need few commands, so they come first.
                 .sorted(Comparator.comparing(start -> start.example() == null))

@@ -127,7 +127,7 @@ public final class RangeMoves {
 
     private static KeysResponse release(Workspace keys, RangeMove move) {
         var part = partOf(keys, move.source());
-        if (move.id() < part.lastMove()) {
+        if (move.id() < part.lastMove() || (move.id() == part.lastMove() && part.leaving() == null)) {
             throw KeysReason.STALE_MAP.because("this move has ended: read the map again");
         }
         if (move.id() == part.lastMove() && !isDraining(part)) {
