@@ -75,10 +75,10 @@
     <module>verification/kubernetes</module>
     <module>verification/redis</module>
     <module>verification/terraform</module>
-    <module>verification/tasks</module>
     <module>clients/kotlin</module>
     <module>examples</module>
     <module>examples/todo</module>
+    <module>verification/tasks</module>
     <module>clients/spring/boot</module>
     <module>clients/spring/starter</module>
     <module>build/bom</module>

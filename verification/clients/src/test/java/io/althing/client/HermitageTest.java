@@ -2,8 +2,8 @@ package io.althing.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.api.v1.OpenKeyTransaction;
 import io.althing.client.error.ConflictException;
+import io.althing.client.keys.KeyContention;
 import io.althing.client.keys.KeyTransaction;
 import io.althing.client.keys.ShardAdmin;
 import io.althing.client.keys.TransactOptions;
@@ -222,9 +222,9 @@ class HermitageTest {
         }
 
         private boolean isSettled() {
-            List<String> waiting = althing.shards().admin().transactions("").getTransactionsList().stream()
-                    .filter(open -> open.getWaitsFor() != 0)
-                    .map(OpenKeyTransaction::getLabel)
+            List<String> waiting = althing.shards().admin().contention("").transactions().stream()
+                    .filter(open -> !open.waitsFor().isEmpty())
+                    .map(KeyContention.Open::label)
                     .toList();
             return sessions.keySet().stream()
                     .allMatch(session -> sessions.get(session).isDone()

@@ -179,8 +179,9 @@ class TransactTest {
         Polling.await(
                 label + " waits",
                 Duration.ofMinutes(1),
-                () -> althing.shards().admin().transactions("").getTransactionsList().stream()
-                        .anyMatch(open -> open.getLabel().equals(label) && open.getWaitsFor() != 0));
+                () -> althing.shards().admin().contention("").transactions().stream()
+                        .anyMatch(open ->
+                                open.label().equals(label) && !open.waitsFor().isEmpty()));
         return result;
     }
 
@@ -228,8 +229,8 @@ class TransactTest {
         Polling.await(
                 "the key is listed",
                 Duration.ofMinutes(1),
-                () -> althing.shards().admin().transactions("").getConflictsList().stream()
-                        .anyMatch(each -> each.getKey().equals("right")));
+                () -> althing.shards().admin().contention("").conflicts().stream()
+                        .anyMatch(each -> each.key().equals("right")));
     }
 
     @Test

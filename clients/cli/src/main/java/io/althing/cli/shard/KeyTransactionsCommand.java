@@ -1,7 +1,5 @@
 package io.althing.cli.shard;
 
-import io.althing.api.v1.ListKeyTransactionsResponse;
-import io.althing.api.v1.OpenKeyTransaction;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.terminal.DurationText;
@@ -10,8 +8,9 @@ import io.althing.cli.terminal.Json;
 import io.althing.cli.terminal.Terminal;
 import io.althing.cli.terminal.TextTable;
 import io.althing.client.Althing;
+import io.althing.client.keys.KeyContention;
 import java.time.Duration;
-import java.util.HexFormat;
+import java.time.Instant;
 /// Shows who waits for whom, and the keys with most conflicts.
 
 public final class KeyTransactionsCommand extends ClusterCommand {
@@ -29,77 +28,74 @@ public final class KeyTransactionsCommand extends ClusterCommand {
 
     @Override
     protected void execute(Althing althing) {
-        ListKeyTransactionsResponse list = althing.shards().admin().transactions(cluster);
+        KeyContention list = althing.shards().admin().contention(cluster);
         if (commonOptions.isStructured()) {
-            list.getTransactionsList()
+            list.transactions()
                     .forEach(open -> commonOptions.print(Json.object(
                             "transaction",
-                            shortId(open.getTransaction().getId()),
+                            open.id(),
                             "label",
-                            open.getLabel(),
+                            open.label(),
                             "user",
-                            open.getUser(),
-                            "since_millis",
-                            open.getSinceMillis(),
+                            open.user(),
+                            "since",
+                            open.since(),
                             "locks",
-                            open.getLockCount(),
-                            "state",
-                            state(open))));
-            list.getConflictsList()
+                            open.lockCount(),
+                            "waits_for_key",
+                            open.waitsForKey(),
+                            "waits_for",
+                            open.waitsFor(),
+                            "primary_cluster",
+                            open.primaryCluster())));
+            list.conflicts()
                     .forEach(key -> commonOptions.print(Json.object(
                             "key",
-                            key.getKey(),
+                            key.key(),
                             "sharded",
-                            key.getSharded(),
+                            key.isSharded(),
                             "conflicts",
-                            key.getConflicts(),
-                            "last_millis",
-                            key.getLastMillis())));
+                            key.conflicts(),
+                            "last",
+                            key.last())));
             return;
         }
-        if (list.getTransactionsCount() == 0) {
+        if (list.transactions().isEmpty()) {
             commonOptions.print(
                     "No transaction holds or awaits a lock. Optimistic ones have none before their commit.");
         } else {
             try (TextTable table = commonOptions.table("TRANSACTION", "LABEL", "USER", "AGE", "LOCKS", "STATE")) {
-                list.getTransactionsList()
+                list.transactions()
                         .forEach(open -> table.row(
-                                shortId(open.getTransaction().getId()),
-                                EscapedText.cell(open.getLabel()),
-                                EscapedText.cell(open.getUser()),
-                                age(list, open.getSinceMillis()),
-                                EscapedText.cell(String.join(", ", open.getLockedKeysList()))
-                                        + (open.getLockCount() > open.getLockedKeysCount() ? ", ..." : ""),
+                                open.id(),
+                                EscapedText.cell(open.label()),
+                                EscapedText.cell(open.user()),
+                                age(list, open.since()),
+                                EscapedText.cell(String.join(", ", open.lockedKeys()))
+                                        + (open.lockCount() > open.lockedKeys().size() ? ", ..." : ""),
                                 EscapedText.cell(state(open))));
             }
         }
-        if (list.getConflictsCount() > 0) {
+        if (!list.conflicts().isEmpty()) {
             commonOptions.print("");
             try (TextTable table = commonOptions.table("KEY", "CONFLICTS", "LAST")) {
-                list.getConflictsList()
+                list.conflicts()
                         .forEach(key -> table.row(
-                                EscapedText.cell(key.getKey()) + (key.getSharded() ? " (sharded)" : ""),
-                                Long.toString(key.getConflicts()),
-                                age(list, key.getLastMillis()) + " ago"));
+                                EscapedText.cell(key.key()) + (key.isSharded() ? " (sharded)" : ""),
+                                Long.toString(key.conflicts()),
+                                age(list, key.last()) + " ago"));
             }
         }
     }
 
-    private static String age(ListKeyTransactionsResponse list, long millis) {
-        return DurationText.of(Duration.ofMillis(Math.max(0, list.getTimeMillis() - millis)));
+    private static String age(KeyContention list, Instant time) {
+        return DurationText.of(time.isAfter(list.now()) ? Duration.ZERO : Duration.between(time, list.now()));
     }
 
-    /// As in the message of a deadlock.
-    private static String shortId(long id) {
-        return HexFormat.of().toHexDigits(id).substring(0, 6);
-    }
-
-    private static String state(OpenKeyTransaction open) {
-        if (!open.getPrimaryCluster().isEmpty()) {
-            return "prewritten; " + open.getPrimaryCluster() + " decides";
+    private static String state(KeyContention.Open open) {
+        if (!open.primaryCluster().isEmpty()) {
+            return "prewritten; " + open.primaryCluster() + " decides";
         }
-        return open.getWaitsFor() == 0
-                ? "runs"
-                : "waits for " + open.getWaitsForKey() + ", held by " + shortId(open.getWaitsFor());
+        return open.waitsFor().isEmpty() ? "runs" : "waits for " + open.waitsForKey() + ", held by " + open.waitsFor();
     }
 }

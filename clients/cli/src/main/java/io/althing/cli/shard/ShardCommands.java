@@ -1,6 +1,5 @@
 package io.althing.cli.shard;
 
-import io.althing.api.v1.ShardMap;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandGroup;
@@ -12,6 +11,7 @@ import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.keys.ShardAdmin;
+import io.althing.client.keys.ShardLayout;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Keys;
@@ -53,69 +53,56 @@ public final class ShardCommands {
         @Override
         protected void execute(Althing althing) {
             ShardAdmin admin = althing.shards().admin();
-            ShardMap map = admin.map();
-            if (map.getClustersCount() == 0) {
+            ShardLayout map = admin.map();
+            if (map.endpoints().isEmpty()) {
                 commonOptions.printNote(
-                        map.getName().isEmpty()
+                        map.name().isEmpty()
                                 ? "This cluster has no map of sharded keys. 'ctl shards add' creates one."
-                                : "This is the cluster " + map.getName()
+                                : "This is the cluster " + map.name()
                                         + " of a map that another cluster keeps: ask that one.");
-                return;
+            } else if (commonOptions.isStructured()) {
+                map.endpoints()
+                        .forEach((cluster, endpoints) -> commonOptions.print(
+                                Json.object("cluster", cluster, "endpoints", String.join(",", endpoints))));
+                map.ranges().forEach(range -> print("cluster", range));
+                map.moving().ifPresent(range -> print("moving_to", range));
+            } else {
+                printTables(admin, map);
             }
-            if (commonOptions.isStructured()) {
-                printStructured(map);
-                return;
-            }
+        }
+
+        private void print(String name, ShardLayout.Assignment range) {
+            var json = Json.object(name, range.cluster());
+            Json.add(json, "from", range.from());
+            Json.add(json, "to", range.to());
+            commonOptions.print(json);
+        }
+
+        private void printTables(ShardAdmin admin, ShardLayout map) {
             try (TextTable table = commonOptions.table("CLUSTER", "ENDPOINTS", "KEYS")) {
-                map.getClustersList()
-                        .forEach(cluster -> table.row(
-                                cluster.getName() + (cluster.getName().equals(map.getName()) ? " (keeps the map)" : ""),
-                                EscapedText.cell(String.join(",", cluster.getEndpointsList())),
-                                keyCount(admin, cluster.getName())));
+                map.endpoints()
+                        .forEach((cluster, endpoints) -> table.row(
+                                cluster + (cluster.equals(map.name()) ? " (keeps the map)" : ""),
+                                EscapedText.cell(String.join(",", endpoints)),
+                                keyCount(admin, cluster)));
             }
             commonOptions.print("");
             try (TextTable table = commonOptions.table("FROM", "TO", "CLUSTER")) {
-                for (int i = 0; i < map.getRangesCount(); i++) {
-                    String cluster = map.getRanges(i).getCluster();
-                    table.row(
-                            cell(Bytes.of(map.getRanges(i).getFrom()), "(start)"),
-                            cell(endOf(map, i), "(end)"),
-                            cluster.isEmpty() ? "(none)" : cluster);
-                }
+                map.ranges()
+                        .forEach(range -> table.row(
+                                cell(range.from(), "(start)"),
+                                cell(range.to(), "(end)"),
+                                range.cluster().isEmpty() ? "(none)" : range.cluster()));
             }
-            if (map.hasMove()) {
-                commonOptions.print(
-                        "\nKeys from " + cell(Bytes.of(map.getMove().getFrom()), "the start") + " on are moving to "
-                                + map.getMove().getTarget() + ". If 'ctl shards move' was interrupted, run it again.");
-            }
-        }
-
-        private static Bytes endOf(ShardMap map, int range) {
-            return range + 1 < map.getRangesCount()
-                    ? Bytes.of(map.getRanges(range + 1).getFrom())
-                    : Bytes.EMPTY;
-        }
-
-        private void printStructured(ShardMap map) {
-            map.getClustersList()
-                    .forEach(cluster -> commonOptions.print(Json.object(
-                            "cluster", cluster.getName(), "endpoints", String.join(",", cluster.getEndpointsList()))));
-            for (int i = 0; i < map.getRangesCount(); i++) {
-                var range = Json.object("cluster", map.getRanges(i).getCluster());
-                Json.add(range, "from", Bytes.of(map.getRanges(i).getFrom()));
-                Json.add(range, "to", endOf(map, i));
-                commonOptions.print(range);
-            }
-            if (map.hasMove()) {
-                var move = Json.object("moving_to", map.getMove().getTarget());
-                Json.add(move, "from", Bytes.of(map.getMove().getFrom()));
-                commonOptions.print(move);
-            }
+            map.moving()
+                    .ifPresent(range ->
+                            commonOptions.print("\nKeys from " + cell(range.from(), "the start") + " on are moving to "
+                                    + range.cluster() + ". If 'ctl shards move' was interrupted, run it again."));
         }
 
         private static String keyCount(ShardAdmin admin, String cluster) {
             try {
-                return Long.toString(admin.describe(cluster).getKeyCount());
+                return Long.toString(admin.keyCount(cluster));
             } catch (AlthingException e) {
                 return "unknown: " + e.getMessage();
             }
@@ -186,9 +173,8 @@ public final class ShardCommands {
                             from == null ? Bytes.EMPTY : commonOptions.bytes(from),
                             to == null ? Bytes.EMPTY : commonOptions.bytes(to),
                             cluster,
-                            slice ->
-                                    commonOptions.printNote(keys.addAndGet(slice.getKeysCount()) + " keys moved, up to "
-                                            + cell(Bytes.of(slice.getMove().getTo()), "the end")));
+                            slice -> commonOptions.printNote(keys.addAndGet(slice.keyCount()) + " keys moved, up to "
+                                    + cell(slice.range().to(), "the end")));
             commonOptions.print("The cluster " + cluster + " has the range.", "cluster", cluster, "keys", keys.get());
         }
     }

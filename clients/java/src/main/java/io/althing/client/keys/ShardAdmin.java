@@ -26,6 +26,9 @@ public final class ShardAdmin {
     /// Much longer than the lock of a prewrite blocks others.
     private static final Duration SLICE_TIME = Duration.ofSeconds(30);
 
+    /// A part of a range that has arrived at its cluster.
+    public record MovedSlice(ShardLayout.Assignment range, int keyCount) {}
+
     private final ShardRouter router;
 
     ShardAdmin(ShardRouter router) {
@@ -33,20 +36,26 @@ public final class ShardAdmin {
     }
 
     /// Returns the map, which has no clusters if this cluster is not the home of one.
-    public ShardMap map() {
-        return router.reload();
+    public ShardLayout map() {
+        return ShardLayout.of(router.reload());
     }
 
-    /// Returns what a cluster of the map stores.
-    public ShardMap describe(String cluster) {
-        return router.cluster(cluster).call(ShardsGrpc.getGetMapMethod(), ShardsRequest.getDefaultInstance());
+    /// Returns how many keys a cluster of the map stores, with deleted ones that are not collected yet.
+    public long keyCount(String cluster) {
+        return router.cluster(cluster)
+                .call(ShardsGrpc.getGetMapMethod(), ShardsRequest.getDefaultInstance())
+                .getKeyCount();
     }
 
     /// Returns the transactions that hold or await locks in a cluster, and its keys with most
     /// conflicts.
     ///
     /// @param cluster empty for the one that the client is connected to, which needs no map
-    public ListKeyTransactionsResponse transactions(String cluster) {
+    public KeyContention contention(String cluster) {
+        return KeyContention.of(transactions(cluster));
+    }
+
+    private ListKeyTransactionsResponse transactions(String cluster) {
         return (cluster.isEmpty() ? router.home : router.cluster(cluster))
                 .call(KeyTransactionsGrpc.getListMethod(), ListKeyTransactionsRequest.getDefaultInstance());
     }
@@ -60,7 +69,7 @@ public final class ShardAdmin {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("a cluster needs at least one endpoint, such as 10.0.0.1:2379");
         }
-        ShardMap map = map();
+        ShardMap map = router.reload();
         var cluster = new ClusterCalls(router.home.network(), name, List.copyOf(endpoints));
         boolean isKnown =
                 map.getClustersList().stream().anyMatch(each -> each.getName().equals(name));
@@ -96,10 +105,10 @@ public final class ShardAdmin {
     /// @param from empty for the beginning
     /// @param to exclusive; empty for no end
     /// @param progress gets each slice that has moved
-    public void move(Bytes from, Bytes to, String target, Consumer<ShardSlice> progress) {
+    public void move(Bytes from, Bytes to, String target, Consumer<MovedSlice> progress) {
         router.reload();
         // A target that is away must not leave a slice unavailable.
-        describe(target);
+        keyCount(target);
         var wanted = ShardMove.newBuilder()
                 .setFrom(from.toByteString())
                 .setTo(to.toByteString())
@@ -107,7 +116,8 @@ public final class ShardAdmin {
                 .build();
         for (ShardMove move = begin(wanted); move.getId() != 0; move = begin(wanted)) {
             try {
-                progress.accept(moveSlice(move));
+                ShardSlice slice = moveSlice(move);
+                progress.accept(new MovedSlice(ShardLayout.assignment(slice.getMove()), slice.getKeysCount()));
             } catch (AlthingException e) {
                 // Otherwise another client has finished this slice.
                 if (!KeyFailures.has(e, "STALE_MAP")
@@ -154,7 +164,7 @@ public final class ShardAdmin {
     ///
     /// @return how many locks of transactions and how many decisions it has removed, together
     public int cleanUp() {
-        List<ClusterCalls> clusters = map().getClustersList().stream()
+        List<ClusterCalls> clusters = router.reload().getClustersList().stream()
                 .map(each -> router.cluster(each.getName()))
                 .toList();
         int removed = 0;
@@ -177,7 +187,8 @@ public final class ShardAdmin {
                             ShardsGrpc.getListDecisionsMethod(), ShardsRequest.getDefaultInstance())
                     .getCommitsList()) {
                 // The map is read again, because a cluster that was added meanwhile may have a secondary.
-                map().getClustersList()
+                router.reload()
+                        .getClustersList()
                         .forEach(each -> router.cluster(each.getName()).call(ShardsGrpc.getFinishMethod(), commit));
                 cluster.call(ShardsGrpc.getForgetMethod(), commit.getTransaction());
                 removed++;

@@ -38,6 +38,7 @@ final class CommandSyntax {
             List.of("--sdk"),
             List.of("--messages"),
             List.of("--locks"),
+            List.of("--transact"),
             List.of("--redis-failover"),
             List.of("kubernetes"));
 

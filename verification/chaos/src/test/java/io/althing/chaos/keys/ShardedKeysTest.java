@@ -83,12 +83,12 @@ class ShardedKeysTest {
         try (Althing other = home.connect()) {
             put(other.shards(), TransactOptions.defaults().withTimeout(Duration.ofMinutes(1)), "x", keys);
             var slices = new ArrayList<Integer>();
-            admin.move(Bytes.of("moved/"), Bytes.of("moved0"), "second", slice -> slices.add(slice.getKeysCount()));
+            admin.move(Bytes.of("moved/"), Bytes.of("moved0"), "second", slice -> slices.add(slice.keyCount()));
             assertThat(slices).containsExactly(1_000, 1_000, 500);
             List<KeyValue> found = other.shards().transact(tx -> tx.scan(Keys.between(Bytes.of("mo"), Bytes.of("mp"))));
             assertThat(found).extracting(each -> each.key().utf8()).isEqualTo(keys);
         }
-        assertThat(admin.describe("home").getKeyCount()).isLessThan(100);
+        assertThat(admin.keyCount("home")).isLessThan(100);
     }
 
     @Test
@@ -100,9 +100,9 @@ class ShardedKeysTest {
         assertThatThrownBy(() ->
                         put(new ShardedKeys(mortal), TransactOptions.defaults(), "new", List.of("dead", "zombie")))
                 .isInstanceOf(MortalNetwork.Killed.class);
-        assertThat(admin.transactions("second").getTransactionsList())
+        assertThat(admin.contention("second").transactions())
                 .singleElement()
-                .satisfies(open -> assertThat(open.getLockedKeysList()).containsExactly("zombie"));
+                .satisfies(open -> assertThat(open.lockedKeys()).containsExactly("zombie"));
         assertThat(get("zombie")).isEqualTo("new");
         assertThat(admin.cleanUp()).isPositive();
         assertThat(admin.cleanUp()).isZero();
