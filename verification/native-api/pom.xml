@@ -44,6 +44,16 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-feature-keys</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-stacks</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-feature-messaging</artifactId>
       <scope>test</scope>
     </dependency>
