@@ -7,6 +7,9 @@ import io.althing.tasks.wire.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -49,20 +52,37 @@ public final class NodeMain {
         }
         String host = flags.getOrDefault("--host", "127.0.0.1");
         WorkerNode.Options options = new WorkerNode.Options(
-                flags.getOrDefault("--name", host),
+                flags.containsKey("--name") ? flags.get("--name") : hostName(host),
                 host,
                 Resources.parse(flags.getOrDefault("--resources", "")),
                 Long.parseLong(flags.getOrDefault("--memory-bytes", "0")),
                 Path.of(flags.getOrDefault("--spill-directory", System.getProperty("java.io.tmpdir"))),
                 false);
-        ControlStore store = connect(address);
+        try {
+            serve(connect(address), options, Boolean.parseBoolean(flags.get("--until-stdin-closes")));
+        } catch (IllegalStateException | IllegalArgumentException | UncheckedIOException e) {
+            System.err.println("The node cannot start: " + e.getMessage());
+            System.exit(1);
+        }
+    }
+
+    private static String hostName(String otherwise) {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return otherwise;
+        }
+    }
+
+    private static void serve(ControlStore store, WorkerNode.Options options, boolean untilInputEnds)
+            throws IOException {
         WorkerNode node = new WorkerNode(
                 store, new ProcessLauncher(ProcessLauncher.entries(System.getProperty("java.class.path"))), options);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             node.close();
             store.close();
         }));
-        if (Boolean.parseBoolean(flags.get("--until-stdin-closes"))) {
+        if (untilInputEnds) {
             Threads.daemon("input", () -> {
                         awaitEnd(System.in);
                         System.exit(0);

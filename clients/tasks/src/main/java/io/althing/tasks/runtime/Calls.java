@@ -10,6 +10,7 @@ import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.Packed;
 import io.ray.api.ObjectRef;
 import io.ray.api.exception.PendingCallsLimitExceededException;
+import io.ray.api.exception.RayException;
 import io.ray.api.function.RayFunc;
 import io.ray.api.function.RayFuncVoid;
 import java.lang.ref.Reference;
@@ -101,6 +102,9 @@ final class Calls {
             ControlView.@Nullable Demand demand,
             @Nullable ActorRef<?> actor,
             String lane) {
+        if (core.directory.isExpelled()) {
+            throw new RayException("The call is refused: " + Directory.EXPELLED);
+        }
         Functions.Named function = Functions.name(func);
         List<Ref<?>> held = new ArrayList<>(0);
         List<PendingCall.Parameter> parameters = parameters(function, arguments, ObjectData.INLINE_BYTES_MAX, held);

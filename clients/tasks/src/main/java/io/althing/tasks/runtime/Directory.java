@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A process's copy of the control state, and its way to change that state.
 final class Directory {
+    static final String EXPELLED =
+            "the cluster has ended the job, because it did not hear from the driver in time. Start the program again.";
+
     private final Core core;
     private final @Nullable ControlStore store;
     private final AtomicBoolean following = new AtomicBoolean();

@@ -150,12 +150,7 @@ final class Monitor {
 
     private void check() {
         if (core.directory.isExpelled()) {
-            Failure failure = new Failure(
-                    Failure.Kind.RUNTIME,
-                    "the cluster has ended the job, because it did not hear from the "
-                            + "driver in time. Start the program again.",
-                    "",
-                    new byte[0]);
+            Failure failure = new Failure(Failure.Kind.RUNTIME, Directory.EXPELLED, "", new byte[0]);
             List.copyOf(core.calls.pending.values()).forEach(call -> core.calls.fail(call, failure));
         }
         long now = System.currentTimeMillis();

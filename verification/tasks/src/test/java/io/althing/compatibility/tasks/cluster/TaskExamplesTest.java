@@ -19,6 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The same class files on a cluster with an agent, and on Ray.
 class TaskExamplesTest {
+    /// No session may end because the machine is busy.
+    private static final String LEASE_SECONDS = "180";
+
     @TempDir
     Path folder;
 
@@ -51,10 +54,15 @@ class TaskExamplesTest {
         try (var cluster = TestCluster.start(1);
                 var processes = new TaskProcesses(folder, ClusterFixture.classPath(), ClusterFixture.SHORT_RUN)) {
             String address = cluster.endpoint(0).toString();
-            processes.startAgent("agent", List.of(), List.of("--server", address, "--cpus", "1"));
+            processes.startAgent(
+                    "agent", List.of(), List.of("--server", address, "--cpus", "1", "--lease-seconds", LEASE_SECONDS));
             processes.awaitAgent("agent");
 
-            assertResults(main -> processes.driver(address, code, main));
+            assertResults(main -> {
+                ProcessBuilder driver = processes.driver(address, code, main);
+                driver.command().add(1, "-Dalthing.tasks.lease-seconds=" + LEASE_SECONDS);
+                return driver;
+            });
         }
     }
 
