@@ -145,7 +145,7 @@ public record ClusterFolder(Path path) {
         settings.put("console", members().getFirst().consoleUrl());
         servedAddresses().forEach((label, addresses) -> settings.put(label, LocalProtocol.setting(label, addresses)));
         List<String> nameServers = new ArrayList<>();
-        for (LocalMember member : members()) {
+        for (LocalMember member : firstCluster()) {
             if (member.servedAddresses().containsKey(LocalProtocol.ROCKETMQ.label())) {
                 nameServers.add(LocalMember.HOST + ":"
                         + LocalProtocol.ROCKETMQ.ports(member).getLast());
@@ -155,6 +155,7 @@ public record ClusterFolder(Path path) {
                 LocalProtocol.ROCKETMQ.label(),
                 (_, endpoints) -> "namesrvAddr=%s%n%13sor gRPC %s"
                         .formatted(LocalProtocol.ROCKETMQ.join(nameServers), "", endpoints));
+        settings.put("terraform", "backend \"http\" at http://" + endpoints().getFirst() + "/terraform/state/NAME");
         return settings.entrySet().stream()
                 .map(each -> "  %-10s %s".formatted(each.getKey(), each.getValue()))
                 .toList();

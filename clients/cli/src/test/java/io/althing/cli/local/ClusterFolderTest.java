@@ -18,4 +18,15 @@ class ClusterFolderTest {
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(new ClusterFolder(path).secretKeys()).content().isEqualTo(line);
     }
+
+    @Test
+    void clientsGetOnlyTheAddressesOfTheFirstCluster(@TempDir Path path) throws Exception {
+        ClusterFolder folder = new ClusterFolder(path).create(1, 2);
+        for (LocalMember member : folder.members()) {
+            Files.writeString(member.log(), "event=protocol_started protocol=rocketmq listen=[grpc://host:1]\n");
+        }
+        assertThat(String.join("\n", folder.clientSettings()))
+                .containsPattern("namesrvAddr=127.0.0.1:9876\\R")
+                .contains("http://" + folder.endpoints().getFirst() + "/terraform/state/NAME");
+    }
 }
