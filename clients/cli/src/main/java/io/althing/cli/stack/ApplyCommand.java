@@ -4,7 +4,6 @@ import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
-import io.althing.stacks.StackException;
 import io.althing.stacks.engine.ApplyResult;
 import io.althing.stacks.engine.Stack;
 import io.althing.stacks.plan.Plan;
@@ -67,7 +66,10 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
             ApplyResult result = opened.apply(plan, this);
             commonOptions.print("\n" + result.summary(), "succeeded", result.succeeded(), "summary", result.summary());
             if (!result.succeeded()) {
-                throw new StackException(result.problems());
+                // Printed here, because after Ctrl-C the process ends with this block.
+                result.problems().stream().flatMap(String::lines).forEach(commonOptions::printNote);
+                exitCode = CommandFailure.FAILED;
+                return;
             }
             if (!result.outputs().isEmpty() && !commonOptions.isStructured()) {
                 commonOptions.print("\nOutputs:\n");

@@ -180,8 +180,8 @@ final class StackArguments {
                 && address.expression() instanceof Expr.Literal literal
                 && !literal.value().toString().endsWith(STATE_PATH + name() + "\"")) {
             stack.close();
-            throw new StackException(address.at() + ": the backend does not name the state '" + name()
-                    + "', as the folder does; say which one is meant with --name");
+            throw new StackException(address.at() + ": the backend names another state than '" + name()
+                    + "', the name of the folder; give --name with the part of its address after " + STATE_PATH);
         }
         return stack;
     }

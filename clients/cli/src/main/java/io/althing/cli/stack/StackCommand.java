@@ -35,6 +35,11 @@ abstract class StackCommand extends ClusterCommand {
         }
     }
 
+    protected CommandFailure noState() {
+        return CommandFailure.failed("there is no state '" + stack.name()
+                + "'; `ctl state list` shows those that exist, and --name chooses one");
+    }
+
     /// Prints a plan, for programs with the actions as `tofu show -json` names them.
     protected void print(Plan plan) {
         if (!commonOptions.isStructured()) {

@@ -20,6 +20,7 @@ import io.althing.stacks.engine.StoredOutputs;
 import io.althing.stacks.plan.Plan;
 import io.althing.stacks.plan.PlanOptions;
 import io.althing.stacks.state.ResourceAddress;
+import io.althing.stacks.state.StackBackend;
 import io.althing.stacks.state.StateFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -164,10 +165,7 @@ public final class StackCommands {
 
         @Override
         protected void execute(Althing althing) {
-            StateFile state = StateFile.parse(althing.stack(stack.name())
-                    .read()
-                    .orElseThrow(() -> CommandFailure.failed(
-                            "there is no state '" + stack.name() + "'; `ctl state list` shows those that exist")));
+            StateFile state = StateFile.parse(althing.stack(stack.name()).read().orElseThrow(this::noState));
             if (raw.isEmpty()) {
                 printOutputs(state.outputs());
                 return;
@@ -234,8 +232,13 @@ public final class StackCommands {
 
         @Override
         protected void execute(Althing althing) {
-            List<ResourceAddress> unknown = Stack.recover(
-                    stack.backend(althing), stack.planOptions(false).assumesNotCreated());
+            StackBackend backend = stack.backend(althing);
+            StackBackend.Contents stored = backend.read();
+            if (stored.state().length == 0 && stored.journal().isEmpty()) {
+                throw noState();
+            }
+            List<ResourceAddress> unknown =
+                    Stack.recover(backend, stack.planOptions(false).assumesNotCreated());
             if (!unknown.isEmpty()) {
                 throw new StackException("the outcome of these creations is unknown: " + unknown + "\nuse `ctl stack"
                         + " import` for each object that exists, and then `ctl stack recover --assume-not-created`");
