@@ -67,7 +67,8 @@ public final class Bytes implements Comparable<Bytes> {
     /// @throws IllegalStateException if there are not exactly eight bytes
     public long asLong() {
         if (bytes.size() != Long.BYTES) {
-            throw new IllegalStateException("a number needs 8 bytes, not " + bytes.size());
+            throw new IllegalStateException("a number needs 8 bytes, not " + bytes.size()
+                    + "; for digits, as 'ctl put' writes them, use Long.parseLong(value.utf8())");
         }
         return bytes.asReadOnlyByteBuffer().getLong();
     }
