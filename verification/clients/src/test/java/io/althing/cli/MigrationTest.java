@@ -49,7 +49,9 @@ class MigrationTest {
     }
 
     private static Ran run(String command) {
-        String to = command.startsWith("redis") ? " --to 127.0.0.1:" + cluster.protocolPort(0, "redis") : "";
+        String to = command.startsWith("redis") && !command.contains("--to")
+                ? " --to 127.0.0.1:" + cluster.protocolPort(0, "redis")
+                : "";
         return CliRunner.of(cluster)
                 .with("ALTHING_FROM_PASSWORD", "secret")
                 .run(("migrate from " + command + to).split(" "));
@@ -210,6 +212,10 @@ class MigrationTest {
             assertThat(refusal(running)).contains("other content for keys: counter");
             assertThat(out(running + " --replace")).contains("wrote 1 items");
             assertThat(target.get("counter")).isEqualTo("42");
+
+            source.configSet("requirepass", "");
+            assertThat(refusal("redis " + dump + " --replace --to 127.0.0.1:" + port))
+                    .contains("is not a member of Althing", "nothing was written");
         }
     }
 

@@ -96,7 +96,8 @@ public abstract class MigrateCommand extends ClusterCommand {
             throw CommandFailure.misused("give either FILE or --from " + addressLabel);
         }
         if (file != null && !Files.isReadable(file)) {
-            throw CommandFailure.misused("there is no file " + file + " that you may read");
+            throw CommandFailure.misused("there is no file " + file
+                    + " that you may read; give the address of a running system with --from");
         }
         if (isComparing && (isDry || isReplacing)) {
             throw CommandFailure.misused("--compare writes nothing: omit --dry-run and --replace");

@@ -67,6 +67,12 @@ public final class TargetPort implements HasArguments {
         return uri;
     }
 
+    /// Returns the failure for a port that another program serves, often the old system itself.
+    public IOException notAMember() throws IOException {
+        return new IOException("the server at " + uri() + " is not a member of Althing: give --to with the address"
+                + " where a member serves the protocol " + protocol);
+    }
+
     /// Returns TLS as for the cluster's client port.
     public SSLContext tls() {
         return PemSslContext.of(options);

@@ -40,6 +40,15 @@ record ConsulHttp(HttpClient client, URI address, String token, Duration timeout
         return await(begin("GET", "acl/policies", JsonNull.INSTANCE)).statusCode() != DISABLED;
     }
 
+    /// Returns false, too, if the token may not read what the server is.
+    boolean isOtherThanAlthing() throws IOException {
+        HttpResponse<String> response = await(begin("GET", "agent/self", JsonNull.INSTANCE));
+        return response.statusCode() == 200
+                && body(response) instanceof JsonObject self
+                && self.get("Config") instanceof JsonObject config
+                && !ConsulData.text(config, "Revision").equals("althing");
+    }
+
     /// Returns nothing if there is no such thing.
     Optional<JsonElement> get(String path) throws IOException {
         return getAll(List.of(path)).getFirst();

@@ -127,6 +127,9 @@ public final class ConsulMigration extends MigrateCommand {
         ConsulHttp target = connect(
                 targetPort.uri(),
                 commonOptions.user().isEmpty() ? "" : commonOptions.userName() + ":" + commonOptions.password());
+        if (target.isOtherThanAlthing()) {
+            throw targetPort.notAMember();
+        }
         if (!data.tokens().isEmpty() && isWithoutAcls) {
             inventory.omit("policies, roles and tokens", "--without-acls leaves them out");
         } else if (!data.tokens().isEmpty()) {

@@ -125,6 +125,9 @@ public final class RedisMigration extends MigrateCommand {
             String password = commonOptions.user().isEmpty() ? "" : commonOptions.password();
             target = new RespConnection(
                     targetPort.uri(), targetPort.tls(), commonOptions.userName(), password, commonOptions.timeout());
+            if (!target.ask(command("INFO")).getFirst().utf8().contains("server_name:althing")) {
+                throw targetPort.notAMember();
+            }
         }
         inventory.add(new Entries(moved, target));
         inventory.omit("users, scripts and functions", "add users with `ctl user`; clients load their scripts again");
