@@ -3,6 +3,7 @@ package io.althing.server.limit;
 import io.althing.node.metrics.LogThrottle;
 import java.util.Comparator;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -18,6 +19,10 @@ public final class ConnectionMemory {
     private final long bytesMax;
     private final long connectionBytesMax;
     private final AtomicLong held = new AtomicLong();
+
+    /// Long requests that are still at work although their connections have closed.
+    private final AtomicLong abandoned = new AtomicLong();
+
     private final Set<FlowControl> connections = ConcurrentHashMap.newKeySet();
     private final LongAdder closed = new LongAdder();
 
@@ -58,6 +63,19 @@ public final class ConnectionMemory {
     void remove(FlowControl connection, long bytes) {
         connections.remove(connection);
         held.addAndGet(-bytes);
+    }
+
+    void abandon(long bytes, CompletableFuture<?> freed) {
+        abandoned.addAndGet(bytes);
+        freed.thenRun(() -> abandoned.addAndGet(-bytes));
+    }
+
+    /// Closing connections does not free what is abandoned, so only long requests give way to it.
+    void requireRoom(FlowControl connection) {
+        long bytes = abandoned.get();
+        if (bytes > 0 && bytes + held.get() > bytesMax && connection.chargedBytes() > 0) {
+            close(connection, "the long requests of closed connections still hold the memory");
+        }
     }
 
     /// Counts a change of what a connection holds, and closes connections until the limits are kept.

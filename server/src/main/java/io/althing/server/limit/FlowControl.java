@@ -4,6 +4,7 @@ import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -13,6 +14,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +128,18 @@ public final class FlowControl extends ChannelDuplexHandler {
         } else if (!isClosed()) {
             channel.eventLoop().execute(() -> hold(bytes));
         }
+    }
+
+    /// Counts a long request also after the connection has closed, until its memory is freed.
+    public void holdBeyondClose(long bytes, CompletableFuture<?> freed) {
+        ChannelFutureListener abandon = _ -> memory.abandon(bytes, freed);
+        channel.closeFuture().addListener(abandon);
+        freed.thenRun(() -> channel.closeFuture().removeListener(abandon));
+    }
+
+    /// Closes the connection if its long request has no room beside those of [#holdBeyondClose].
+    public void requireRoom() {
+        memory.requireRoom(this);
     }
 
     /// Counts responses that wait in front of the socket; a negative number means that they have left.

@@ -23,6 +23,7 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -175,7 +176,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         return query.replaceFirst("^[=&]+", "").split("[=&]", 2)[0];
     }
 
-    private static boolean isGrpcWeb(FullHttpRequest request) {
+    static boolean isGrpcWeb(HttpRequest request) {
         return request.headers().get(HttpHeaderNames.CONTENT_TYPE, "").startsWith("application/grpc-web");
     }
 

@@ -2,8 +2,11 @@ package io.althing.server.listener;
 
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
+import io.althing.server.limit.FlowControl;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
@@ -19,11 +22,13 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// Collects the requests of routes that accept longer bodies than the port does. It stands in front
 /// of [RequestAggregator], which would copy such a body again and again on the event loop. The bytes
-/// count for the connection's memory like those of any request.
+/// count for the connection's memory like those of any request, and after its end until they
+/// are released.
 final class LongBodyCollector extends ChannelInboundHandlerAdapter {
     private static final int BLOCK_BYTES = 64 << 10;
 
@@ -48,11 +53,12 @@ final class LongBodyCollector extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// A body without a declared length has the usual limit.
+    /// A body without a declared length has the usual limit. So has gRPC-Web: no route gets it.
     private boolean isLong(HttpRequest request) {
         long length = request.decoderResult().isSuccess() ? HttpUtil.getContentLength(request, 0L) : 0;
         return length > usualBytesMax
                 && !HttpUtil.isTransferEncodingChunked(request)
+                && !HttpHandler.isGrpcWeb(request)
                 && router.find(request.method().name(), new QueryStringDecoder(request.uri()).rawPath())
                         instanceof HttpRouter.Found<HttpRoute> found
                 && length <= found.route().bodyBytesMax();
@@ -67,10 +73,29 @@ final class LongBodyCollector extends ChannelInboundHandlerAdapter {
         context.fireChannelReadComplete();
     }
 
+    @Override
+    public void handlerRemoved(ChannelHandlerContext context) {
+        blocks.clear();
+    }
+
+    private ByteBuf body(ChannelHandlerContext context) {
+        var freed = new CompletableFuture<Boolean>();
+        var body = new CompositeByteBuf(UnpooledByteBufAllocator.DEFAULT, false, Integer.MAX_VALUE, blocks) {
+            @Override
+            protected void deallocate() {
+                super.deallocate();
+                freed.complete(true);
+            }
+        };
+        FlowControl.of(context.channel()).holdBeyondClose(body.readableBytes(), freed);
+        return body;
+    }
+
     private void add(ChannelHandlerContext context, HttpRequest request, HttpContent content) {
         ByteBuf bytes = content.content();
         while (bytes.isReadable()) {
             if (blocks.isEmpty() || !blocks.getLast().isWritable()) {
+                FlowControl.of(context.channel()).requireRoom();
                 blocks.add(Unpooled.wrappedBuffer(new byte[BLOCK_BYTES]).clear());
             }
             ByteBuf last = blocks.getLast();
@@ -82,7 +107,7 @@ final class LongBodyCollector extends ChannelInboundHandlerAdapter {
                     request.protocolVersion(),
                     request.method(),
                     request.uri(),
-                    Unpooled.wrappedBuffer(Integer.MAX_VALUE, blocks.toArray(ByteBuf[]::new)),
+                    body(context),
                     request.headers(),
                     EmptyHttpHeaders.INSTANCE);
             whole.setDecoderResult(content.decoderResult());

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.Http2Exception;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -173,5 +174,28 @@ class FlowControlTest {
             assertThat(client.inboundMessages()).isEmpty();
             client.take(MIB);
         }
+    }
+
+    @Test
+    void theLongRequestOfAClosedConnectionKeepsOutOtherLongOnesUntilItIsFreed() {
+        var freed = new CompletableFuture<Boolean>();
+        var gone = new Client();
+        FlowControl.of(gone).holdBeyondClose(7 * MIB, freed);
+        gone.close();
+
+        assertThat(receives(2 * MIB)).isTrue();
+        assertThat(receives(7 * MIB)).isFalse();
+        freed.complete(true);
+        assertThat(receives(7 * MIB)).isTrue();
+    }
+
+    private boolean receives(int bytes) {
+        var client = new Client();
+        FlowControl.of(client).hold(bytes);
+        FlowControl.of(client).requireRoom();
+        client.pass(0);
+        boolean isOpen = client.isOpen();
+        client.close();
+        return isOpen;
     }
 }
