@@ -48,8 +48,8 @@ public final class StateComparison {
         }
         Set<Integer> ofBefore = positions(comparison.before, changed);
         Set<Integer> ofAfter = positions(comparison.after, changed);
-        comparison.before.items.clear();
-        comparison.after.items.clear();
+        comparison.before.clear();
+        comparison.after.clear();
         return new StateComparison(new StateOutline(from.get(), ofBefore), new StateOutline(to.get(), ofAfter))
                 .describe(changed);
     }

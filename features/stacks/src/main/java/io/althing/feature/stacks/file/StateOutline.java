@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,8 +25,15 @@ final class StateOutline {
     @Limit(of = "resources in a state that is compared")
     private static final int ITEMS_MAX = 100_000;
 
+    @Limit(of = "all addresses in a state that is compared", unit = Limit.Unit.CHARACTERS)
+    private static final int ADDRESS_CHARS_MAX = 8 << 20;
+
+    @Limit(of = "values of the resources in a state that is compared")
+    private static final int VALUES_MAX = 5_000_000;
+
     private static final int VALUES_OF_ITEM_MAX = 2_000;
-    private static final int VALUES_KEPT_MAX = 20_000;
+    private static final int KEPT_CHARS_MAX = 2 << 20;
+    private static final int LEAF_OVERHEAD_CHARS = 64;
     private static final int SECRETS_MAX = 200_000;
     private static final int SHOWN_CHARS_MAX = 200;
 
@@ -42,11 +50,12 @@ final class StateOutline {
     /// A resource instance or an output.
     static final class Item {
         final int position;
-        final Set<String> sensitive = new HashSet<>();
+        Set<String> sensitive = new HashSet<>();
         SortedMap<String, Leaf> leaves = new TreeMap<>();
         boolean isCut;
         long hash;
-        private String suffix = "";
+        private String index = "";
+        private String deposed = "";
 
         Item(int position) {
             this.position = position;
@@ -63,7 +72,9 @@ final class StateOutline {
     private final Set<Integer> wanted;
     private boolean hasAllMarks;
     private int count;
-    private int valuesKept;
+    private int values;
+    private long addressChars;
+    private long keptChars;
 
     /// @param wanted the positions of the items whose values are kept, from an earlier outline
     StateOutline(InputStream state, Set<Integer> wanted) throws IOException {
@@ -83,15 +94,32 @@ final class StateOutline {
         });
     }
 
+    /// Frees the memory of an outline that has served its purpose.
+    void clear() {
+        items.clear();
+        secrets.clear();
+    }
+
     /// Returns whether this state gives a reason not to show a value.
     boolean hides(Leaf leaf) {
         return !hasAllMarks || secrets.size() >= SECRETS_MAX || secrets.contains(leaf.hash);
     }
 
-    private Item newItem() {
-        if (count == ITEMS_MAX) {
-            throw new IllegalArgumentException("a member compares states of at most " + ITEMS_MAX + " resources");
+    private static void requireAtMost(long count, int max, String what) {
+        if (count > max) {
+            throw new IllegalArgumentException("a member compares states of at most " + max + " " + what
+                    + ": get the versions with `althing ctl state pull NAME --version N`");
         }
+    }
+
+    private String counted(String partOfAddress) {
+        addressChars += partOfAddress.length();
+        requireAtMost(addressChars, ADDRESS_CHARS_MAX, "characters in addresses");
+        return partOfAddress;
+    }
+
+    private Item newItem() {
+        requireAtMost(count + 1, ITEMS_MAX, "resources");
         return new Item(count++);
     }
 
@@ -106,7 +134,7 @@ final class StateOutline {
                 item.sensitive.add("value");
             }
         });
-        items.put("output." + cut(name), finished(item));
+        items.put(counted("output." + cut(name)), finished(item));
     }
 
     private void readResource() throws IOException {
@@ -121,15 +149,15 @@ final class StateOutline {
         });
         String address = (head.containsKey("module") ? head.get("module") + "." : "")
                 + ("data".equals(head.get("mode")) ? "data." : "") + head.get("type") + "." + head.get("name");
-        instances.forEach(item -> items.put(address + item.suffix, item));
+        instances.forEach(item -> items.put(counted(address) + item.index + item.deposed, item));
     }
 
     private Item readInstance() throws IOException {
         Item item = newItem();
         json.fields(key -> {
             switch (key) {
-                case "index_key" -> item.suffix = "[" + shown(json.peek(), json.scalar()) + "]" + item.suffix;
-                case "deposed" -> item.suffix += " (deposed object " + cut(json.scalar()) + ")";
+                case "index_key" -> item.index = counted("[" + shown(json.peek(), json.scalar()) + "]");
+                case "deposed" -> item.deposed = counted(" (deposed object " + cut(json.scalar()) + ")");
                 case "status" -> readValue(item, "(status)", "(status)");
                 case "attributes" -> json.fields(name -> readValue(item, cut(name), cut(name)));
                 case "sensitive_attributes" -> json.elements(() -> readSensitivePath(item));
@@ -161,6 +189,7 @@ final class StateOutline {
     }
 
     private void readValue(Item item, String attribute, String path) throws IOException {
+        requireAtMost(++values, VALUES_MAX, "values");
         JsonToken token = json.peek();
         int[] index = {0};
         switch (token) {
@@ -196,11 +225,12 @@ final class StateOutline {
                 secrets.add(leaf.hash);
             }
         }
-        if (wanted.contains(item.position) && valuesKept < VALUES_KEPT_MAX) {
-            valuesKept += item.leaves.size() + item.sensitive.size();
+        if (wanted.contains(item.position) && keptChars < KEPT_CHARS_MAX) {
+            item.leaves.forEach((path, leaf) -> keptChars += LEAF_OVERHEAD_CHARS + path.length() + leaf.shown.length());
+            item.sensitive.forEach(name -> keptChars += LEAF_OVERHEAD_CHARS + name.length());
         } else {
-            item.leaves = new TreeMap<>();
-            item.sensitive.clear();
+            item.leaves = Collections.emptySortedMap();
+            item.sensitive = Set.of();
             item.isCut = true;
         }
         return item;

@@ -19,6 +19,10 @@ final class StateScanner extends JsonReader {
             beyond = "refused; `ctl state pull --version` works")
     private static final int VALUE_CHARS_MAX = 8 << 20;
 
+    /// The keys on the way to a value are all in memory, and there can be 255.
+    @Limit(of = "one key in a state that is compared or restored", unit = Limit.Unit.CHARACTERS)
+    private static final int KEY_CHARS_MAX = 16 << 10;
+
     private final CountedReader source;
 
     /// Reads the value of one key.
@@ -81,7 +85,7 @@ final class StateScanner extends JsonReader {
 
     @Override
     public String nextName() throws IOException {
-        source.remaining = VALUE_CHARS_MAX;
+        source.remaining = KEY_CHARS_MAX;
         String name = super.nextName();
         source.remaining = Long.MAX_VALUE;
         return name;
@@ -105,8 +109,9 @@ final class StateScanner extends JsonReader {
         @Override
         public int read(char[] target, int offset, int length) throws IOException {
             if (remaining < 0) {
-                throw new IllegalArgumentException("the state has a value of more than 8 MiB, which a member does not"
-                        + " load: get its versions with `althing ctl state pull NAME --version N`");
+                throw new IllegalArgumentException("the state has a value of more than 8 MiB or a key of more than"
+                        + " 16 KiB, which a member does not load: get its versions with"
+                        + " `althing ctl state pull NAME --version N`");
             }
             int count = super.read(target, offset, length);
             remaining -= Math.max(0, count);

@@ -295,7 +295,8 @@ public final class StackStore {
     CompletableFuture<String> compare(Caller caller, String name, @Nullable Content from, Content to) {
         Supplier<InputStream> before =
                 () -> from == null ? new ByteArrayInputStream(new byte[] {'{', '}'}) : stream(caller, name, from);
-        return queueFor(Math.max(to.chunks(), from == null ? 0 : from.chunks())).submit(caller, 0, () -> {
+        // The outline of a small state can be large, so few comparisons may run at once.
+        return longWork.submit(caller, 0, () -> {
             try {
                 return StateComparison.of(before, () -> stream(caller, name, to));
             } catch (IOException e) {

@@ -91,4 +91,14 @@ class StateComparisonTest {
         assertThatThrownBy(() -> StateHeader.of(bytes("{'a':" + "[".repeat(100_000))))
                 .hasMessageContaining("JSON");
     }
+
+    @Test
+    void aSmallStateCannotExpandIntoALargeOutline() throws IOException {
+        String longAddresses = state("1.11.5", "", "{},".repeat(50_000) + "{}").replace("module.m", "m".repeat(200));
+        assertThatThrownBy(() -> compare("{}", longAddresses)).hasMessageContaining("characters in addresses");
+        String longKey = state("1.11.5", "'o':{'value':{'" + "k".repeat(20_000) + "':1}}", "");
+        assertThatThrownBy(() -> compare("{}", longKey)).hasMessageContaining("16 KiB");
+        assertThat(compare("{}", state("1.11.5", "", "{" + "'deposed':1,".repeat(1_000) + "'deposed':2}")))
+                .isEqualTo("+ module.m.t.n (deposed object 2)\n");
+    }
 }
