@@ -58,6 +58,11 @@ final class ModuleWorkspace implements Workspace {
     }
 
     @Override
+    public long liveBytes() {
+        return keyspace.liveBytes();
+    }
+
+    @Override
     public boolean hasLease(long id) {
         return pendingState.lease(id) != null;
     }

@@ -2,6 +2,7 @@ package io.althing.feature.tasks.state;
 
 import io.althing.platform.state.Refusal;
 import io.althing.store.data.Limit;
+import io.althing.store.module.KeyspaceView;
 import java.util.Map;
 
 /// The limits of the control state. They are low because each driver and node gets all of it after
@@ -30,6 +31,15 @@ public final class TaskLimits {
 
     @Limit(of = "code path and settings of a job", unit = Limit.Unit.CHARACTERS)
     static final int JOB_CHARS_MAX = 64 << 10;
+
+    @Limit(of = "entries in the code path and the settings of a job")
+    static final int JOB_ENTRIES_MAX = 1_000;
+
+    @Limit(
+            of = "all jobs, actors and placement groups, with the arguments of constructors",
+            unit = Limit.Unit.BYTES,
+            beyond = "new ones are refused")
+    static final int STORED_BYTES_MAX = 16 << 20;
 
     @Limit(of = "name of a node, an actor, a placement group or their namespace", unit = Limit.Unit.CHARACTERS)
     static final int NAME_CHARS_MAX = 256;
@@ -71,6 +81,14 @@ public final class TaskLimits {
             require(name.length() <= ID_CHARS_MAX, "a resource's name has at most " + ID_CHARS_MAX + " characters");
             require(parts >= 0 && parts <= PARTS_MAX, "the amount of " + name + " must be from 0 to 10^14");
         });
+    }
+
+    /// Each member keeps all rows in memory.
+    static void requireSpace(KeyspaceView keys) {
+        if (keys.liveBytes() >= STORED_BYTES_MAX) {
+            throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the jobs and actors of the cluster take 16 MiB, which is"
+                    + " their limit: end some of them, and give constructors large arguments through Ray.put");
+        }
     }
 
     static void requireBelow(int count, int max, String what) {

@@ -177,6 +177,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
             return new JobStarted(session.job(), job);
         }
         TaskLimits.requireBelow(JOBS.all().count(keys), TaskLimits.JOBS_MAX, "jobs that run or have actors");
+        TaskLimits.requireSpace(keys);
         Common common = requireNonNull(COMMON.get(keys, ONLY));
         int id = Math.incrementExact(common.lastJob());
         var job = new Job(start.program(), 0);
@@ -204,6 +205,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
         var spec = create.spec();
         requireJobAndFreeName(spec.job(), new Name(false, spec.namespace(), spec.name()), keys);
         TaskLimits.requireBelow(CREATIONS.all().count(keys), TaskLimits.ACTORS_MAX, "actors");
+        TaskLimits.requireSpace(keys);
         ACTORS.put(keys, create.id(), new Actor(spec, Phase.PENDING, 0, 0, "", -1, "", "", 0));
         CREATIONS.put(keys, create.id(), new TaskTables.Creation(create.creation()));
         changed(keys);
@@ -256,6 +258,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
                 .filter(row -> row.key().isGroup())
                 .count();
         TaskLimits.requireBelow(GROUPS.all().count(keys) - (int) removed, TaskLimits.GROUPS_MAX, "placement groups");
+        TaskLimits.requireSpace(keys);
         GROUPS.put(
                 keys,
                 create.id(),

@@ -39,6 +39,10 @@ public final class TaskTables {
         public void validate() {
             TaskLimits.checkNames(namespace);
             require(
+                    codePath.size() + settings.size() <= TaskLimits.JOB_ENTRIES_MAX,
+                    "the code path and the settings have more than " + TaskLimits.JOB_ENTRIES_MAX
+                            + " entries: set ray.job.code-search-path to a folder with the jars");
+            require(
                     codePath.toString().length() + settings.toString().length() <= TaskLimits.JOB_CHARS_MAX,
                     "the code path and the settings have more than " + TaskLimits.JOB_CHARS_MAX
                             + " characters: set ray.job.code-search-path to a folder with the jars");

@@ -196,4 +196,17 @@ class PlacementTest {
         assertThat(TaskTables.ACTORS.all().count(keys())).isEqualTo(TaskLimits.ENDED_MAX);
         assertThat(TaskTables.JOBS.all().count(keys())).isZero();
     }
+
+    @Test
+    void theArgumentsOfConstructorsCannotFillTheMemory() {
+        var spec = new ActorSpec(1, "", "", "", false, "", "", cpus(0), "", -1, 0, 0, -1);
+        var creation = Bytes.wrap(new byte[TaskLimits.CREATION_BYTES_MAX]);
+        for (int i = 0; i < TaskLimits.STORED_BYTES_MAX / creation.length(); i++) {
+            apply(TaskModule.MACHINE.command(new TaskOperation.CreateActor("large" + i, spec, creation)));
+        }
+        assertThat(create("a", 0, "", false)).contains("16 MiB");
+
+        run(new TaskOperation.Close(1));
+        assertThat(keys().liveBytes()).isLessThan(1 << 20);
+    }
 }
