@@ -31,7 +31,7 @@ public final class Endpoint implements AutoCloseable {
     private static final long TICK_MILLIS = 100;
     private static final long PING_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int HANDSHAKES_MAX = 1024;
+    static final int HANDSHAKES_MAX = 1024;
 
     /// Why a peer counts as gone.
     public enum Loss {
@@ -249,9 +249,14 @@ public final class Endpoint implements AutoCloseable {
 
     private void accept() throws IOException {
         SocketChannel channel = server.accept();
-        if (channel != null && links.size() - linkByPeer.size() >= HANDSHAKES_MAX) {
-            channel.close();
-        } else if (channel != null) {
+        if (channel != null) {
+            if (links.size() - linkByPeer.size() >= HANDSHAKES_MAX) {
+                // To refuse the new connection would let a silent stranger keep all peers out.
+                links.stream()
+                        .filter(link -> !link.handshake.isDone() && !link.equals(linkByPeer.get(link.handshake.peer())))
+                        .findFirst()
+                        .ifPresent(oldest -> lose(oldest, Loss.SILENT));
+            }
             Link link = new Link(new Handshake(secret, address, ""));
             links.add(link);
             link.attach(channel, selector);

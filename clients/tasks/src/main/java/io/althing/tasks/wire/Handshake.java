@@ -53,11 +53,12 @@ final class Handshake {
     byte[] receive(byte[] frame) throws IOException {
         if (greeting.length == 0) {
             Greeting received = RecordCodec.decode(Greeting.class, frame);
-            if (received.version() != RecordCodec.version()) {
+            if (received.from() == null || !self.equals(received.to())) {
+                // First, so that a stranger who only knows the port cannot fill the log.
+                throw new IOException("meant for an earlier process on this port");
+            } else if (received.version() != RecordCodec.version()) {
                 Log.warn("A process with another version of althing-tasks was refused. Use one version everywhere.");
                 throw new IOException("another version");
-            } else if (!received.to().equals(self)) {
-                throw new IOException("meant for an earlier process on this port");
             }
             greeting = frame;
             peer = received.from();

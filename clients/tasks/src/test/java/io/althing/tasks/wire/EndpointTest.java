@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -48,5 +52,31 @@ class EndpointTest {
         byte[] proof = acceptor.receive(new Handshake("wrong", "a", "b").greet());
         assertThatThrownBy(() -> acceptor.receive(proof)).hasMessageContaining("secret");
         assertThat(acceptor.isDone()).isFalse();
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // A stranger can send null.
+    void aGreetingNeedsASender() {
+        byte[] greeting = RecordCodec.encode(new Handshake.Greeting(RecordCodec.version(), null, "b", new byte[16]));
+        assertThatThrownBy(() -> new Handshake("right", "b", "").receive(greeting))
+                .isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void silentStrangersKeepNoPeerOut() throws IOException {
+        List<Socket> strangers = new ArrayList<>();
+        try (Endpoint server = endpoint("right", new AtomicInteger());
+                Endpoint friend = endpoint("right", new AtomicInteger())) {
+            int port = Integer.parseInt(server.address().replaceAll(".*:|/.*", ""));
+            while (strangers.size() < Endpoint.HANDSHAKES_MAX) {
+                strangers.add(new Socket(InetAddress.getByName("127.0.0.1"), port));
+            }
+            assertThat(friend.ask(server.address(), new Note.Chunk(new byte[1])).join())
+                    .isInstanceOf(Note.Chunk.class);
+        } finally {
+            for (Socket stranger : strangers) {
+                stranger.close();
+            }
+        }
     }
 }
