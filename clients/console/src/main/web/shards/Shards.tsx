@@ -95,7 +95,7 @@ function Ranges(props: { map: ShardMap }) {
         </tbody>
       </table>
       {unused.map((each) => <p key={each.name} class="quiet">{t('shards.unused', { name: each.name })}</p>)}
-      {move && <p role="status">{t('shards.moving', { key: keyText(move.from), cluster: move.target })}</p>}
+      {move.target && <p role="status">{t('shards.moving', { key: keyText(move.from), cluster: move.target })}</p>}
     </div>
   );
 }
