@@ -6,6 +6,7 @@ import io.althing.format.hcl.Location;
 import io.althing.format.hcl.syntax.Expr;
 import io.althing.format.hcl.syntax.Reference;
 import io.althing.format.hcl.value.Value;
+import io.althing.stacks.StackException;
 import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.graph.DependencyGraph;
 import io.althing.stacks.graph.GraphWalk;
@@ -42,7 +43,7 @@ final class StackValidation {
                 (resource, _) -> schemas.containsKey(resource.block())
                         ? Value.unknown(schemas.get(resource.block()).type())
                         : Value.UNKNOWN);
-        context.graph().graph().nodes().forEach(evaluation::settle);
+        context.graph().graph().nodes().forEach(node -> settle(evaluation, node));
         context.configuration().providers().forEach((address, body) -> {
             if (isAvailable(address, body.at())) {
                 evaluation.provider(address, context.providers().schema(address).provider());
@@ -78,6 +79,15 @@ final class StackValidation {
                         .thenComparing(each -> each.at().line()))
                 .forEach(each -> problems.add(each.toString()));
         problems.throwIfAny();
+    }
+
+    /// The evaluation follows references by recursion.
+    private static void settle(Evaluation evaluation, String node) {
+        try {
+            evaluation.settle(node);
+        } catch (StackOverflowError _) {
+            throw new StackException(node + " depends on too long a chain of references; shorten it");
+        }
     }
 
     private boolean isAvailable(ProviderAddress address, Location at) {

@@ -265,4 +265,13 @@ class StackEngineTest {
             assertThat(backend.read().journal()).isEmpty();
         }
     }
+
+    @Test
+    void aChainOfReferencesThatIsTooLongIsAnErrorWithAName() {
+        var text = new StringBuilder("locals {\n a5000 = 1\n");
+        for (int i = 0; i < 5_000; i++) {
+            text.append("a%d = [[[[local.a%d]]]]\n".formatted(i, i + 1));
+        }
+        assertThatThrownBy(() -> open(text + "}\n")).hasMessageMatching("local\\.a\\d+ depends on too long a chain.*");
+    }
 }
