@@ -133,6 +133,37 @@ class ConfigMigrationTest {
         }
     }
 
+    /// The responses have the form of Nacos 2.5.1's.
+    @Test
+    void filesMoveFromANamespaceThatNobodyHasCreated() throws IOException {
+        String file = "{'tenant':'unlisted','group':'g','dataId':'a','content':'found','type':'text'}";
+        var source = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        source.createContext("/", exchange -> {
+            String uri = exchange.getRequestURI().toString();
+            String items = uri.matches(".*(tenant=unlisted|search=blur&tenant=\\*)") ? file : "";
+            String lists = "{'data':[{'namespace':''}],'serviceList':[],'pageItems':[" + items + "]}";
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody()
+                    .write((uri.contains("show=all") ? file : lists)
+                            .replace('\'', '"')
+                            .getBytes(UTF_8));
+            exchange.close();
+        });
+        source.start();
+        try {
+            String from = "--from=127.0.0.1:" + source.getAddress().getPort();
+            assertThat(migrate("nacos", from, "--namespace=unlisted", "--dry-run")
+                            .out())
+                    .contains("would write 1");
+            assertThat(migrate("nacos", from, "--namespace=other").err()).contains("no namespace with the id other");
+            assertThat(migrate("nacos", from).out()).contains("wrote 1 items");
+        } finally {
+            source.stop(0);
+        }
+        assertThat(send("GET", address(cluster, "nacos") + "/nacos/v1/cs/configs?tenant=unlisted&group=g&dataId=a"))
+                .isEqualTo("found");
+    }
+
     @Test
     void anExportOfApolloMovesWithItsPublicNamespaces() throws IOException {
         String export = zip(

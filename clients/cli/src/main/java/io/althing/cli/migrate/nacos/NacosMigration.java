@@ -17,6 +17,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// `migrate from nacos`. It writes through the cluster's port for Nacos, which translates the names.
@@ -89,17 +91,32 @@ public final class NacosMigration extends MigrateCommand {
             var namespaces = source.namespaces().stream()
                     .filter(each -> namespace == null || each.id().equals(namespace))
                     .toList();
-            if (namespaces.isEmpty()) {
-                throw new IOException("Nacos has no namespace with the id " + namespace);
+            for (String id : namespace == null ? allIds(source, namespaces, inventory) : Set.of(namespace)) {
+                files.addAll(source.files(id));
+                instances.addAll(source.instances(id, inventory));
             }
-            for (var each : namespaces) {
-                files.addAll(source.files(each.id()));
-                instances.addAll(source.instances(each.id(), inventory));
+            if (namespaces.isEmpty() && files.isEmpty() && instances.isEmpty()) {
+                throw new IOException("Nacos has no namespace with the id " + namespace);
             }
             addNamespaces(namespaces, inventory);
         }
         addFiles(files, inventory);
         addInstances(instances, inventory);
+    }
+
+    private static Set<String> allIds(NacosServer source, List<NacosServer.Namespace> listed, Inventory inventory)
+            throws IOException {
+        Set<String> ids = new TreeSet<>();
+        listed.forEach(each -> ids.add(each.id()));
+        String unseen = "namespaces that Nacos' console does not list";
+        try {
+            ids.addAll(source.namespacesOfFiles());
+            unseen += " and that have no file";
+        } catch (JsonServer.Refused _) {
+            // The user may not search all namespaces, or this version takes no pattern for them.
+        }
+        inventory.omit(unseen, "if clients use one, name it with --namespace");
+        return ids;
     }
 
     private NacosServer server(String base) {

@@ -15,7 +15,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Nacos' HTTP API, of the source or of the cluster. Nacos 3 has turned version 1 off, and older servers
 /// have no version 3.
@@ -84,6 +86,17 @@ final class NacosServer implements AutoCloseable {
                 .map(each -> new Namespace(
                         id(text(each, "namespace")), text(each, "namespaceShowName"), text(each, "namespaceDesc")))
                 .toList();
+    }
+
+    /// Returns the ids of the namespaces that have files. Clients can publish in a namespace that nobody has
+    /// created, which [#namespaces] lacks. Only a search with a pattern finds those.
+    Set<String> namespacesOfFiles() throws IOException {
+        var query = Map.of("search", "blur", "dataId", "", isFirstVersion ? "group" : "groupName", "");
+        Set<String> ids = new TreeSet<>();
+        for (JsonElement each : all("pageItems", query, page -> get("/cs/configs", "/cs/config/list", "*", page))) {
+            ids.add(id(text(each, isFirstVersion ? "tenant" : "namespaceId")));
+        }
+        return ids;
     }
 
     /// Returns an empty text for the public namespace.
