@@ -27,6 +27,9 @@ final class ForLoop {
     Value run(Evaluator outer) {
         Value source = outer.evaluate(loop.source(), errors);
         if (decided(source)) {
+            if (source.parts().isEmpty()) {
+                checkCondition(outer);
+            }
             if (source.type().isMapping()) {
                 source.entries().forEach((key, value) -> visit(outer, source, Value.of(key), value));
             } else {
@@ -40,6 +43,18 @@ final class ForLoop {
         groups.forEach((key, values) -> entries.put(key, loop.group() ? Value.tuple(values) : values.getFirst()));
         return (!known ? Value.UNKNOWN : loop.key() == null ? Value.tuple(elements) : Value.object(entries))
                 .sensitiveIf(sensitive);
+    }
+
+    /// As in Terraform, a condition that is wrong for any element is an error without elements too.
+    private void checkCondition(Evaluator outer) {
+        Evaluator scope = outer.with(loop.valueName(), Value.UNKNOWN);
+        if (loop.keyName() != null) {
+            scope = scope.with(loop.keyName(), Value.UNKNOWN);
+        }
+        if (loop.condition() != null
+                && scope.evaluate(loop.condition(), Type.BOOL, errors).isNull()) {
+            throw new ValueException("the condition of a for expression cannot be null");
+        }
     }
 
     private void visit(Evaluator outer, Value source, Value key, Value value) {

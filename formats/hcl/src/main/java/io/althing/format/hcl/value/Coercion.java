@@ -185,9 +185,23 @@ public final class Coercion {
                         && type.parts().size() == first.parts().size())) {
             return columns(known).map(Type.TupleOf::new);
         }
-        boolean set = known.stream().anyMatch(Type.SetOf.class::isInstance)
-                && known.stream().noneMatch(Type.ListOf.class::isInstance);
-        return unify(parts).map(element -> set ? new Type.SetOf(element) : new Type.ListOf(element));
+        return known.stream().anyMatch(Type.SetOf.class::isInstance)
+                ? withSets(known, parts)
+                : unify(parts).map(Type.ListOf::new);
+    }
+
+    /// Terraform makes no new type for sets among other sequences. The lists decide, or else the
+    /// sets, even if the elements of the others then have to be parsed.
+    private static Optional<Type> withSets(List<Type> types, List<Type> parts) {
+        boolean list = types.stream().anyMatch(Type.ListOf.class::isInstance);
+        return unify(types.stream()
+                        .filter(type -> list ? type instanceof Type.ListOf : type instanceof Type.SetOf)
+                        .flatMap(type -> type.parts().stream())
+                        .toList())
+                .flatMap(element -> element.containsDynamic() ? unify(parts) : Optional.of(element))
+                .filter(element -> parts.stream()
+                        .allMatch(part -> resultType(part, element).isPresent()))
+                .map(element -> list ? new Type.ListOf(element) : new Type.SetOf(element));
     }
 
     private static Optional<List<Type>> columns(List<Type> rows) {
