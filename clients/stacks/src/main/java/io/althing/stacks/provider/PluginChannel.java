@@ -25,6 +25,7 @@ import tfplugin6.Tfplugin6.StopProvider;
 /// Calls to a provider's process. Protocols 5 and 6 differ only in the names of their methods.
 final class PluginChannel implements AutoCloseable {
     private static final int MAX_MESSAGE_BYTES = 256 << 20;
+    private static final Duration PROBE_LIMIT = Duration.ofSeconds(30);
     private static final Map<String, String> NAMES_IN_5 = Map.of(
             "GetProviderSchema",
             "GetSchema",
@@ -44,6 +45,9 @@ final class PluginChannel implements AutoCloseable {
     private final int protocol;
     private final EventLoopGroup loop;
     private final ManagedChannel channel;
+
+    /// Without this, each remaining step would wait for its own time limit, under the lock.
+    private volatile boolean isFrozen;
 
     PluginChannel(String name, PluginProcess process, PluginProcess.Handshake handshake) {
         this.name = name;
@@ -65,6 +69,9 @@ final class PluginChannel implements AutoCloseable {
 
     <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
         String bare = requireNonNull(method.getBareMethodName());
+        if (isFrozen && !process.awaitEnd(Duration.ZERO)) {
+            throw new ProviderException("the provider " + name + " has stopped answering");
+        }
         try {
             return send(
                     method,
@@ -74,11 +81,29 @@ final class PluginChannel implements AutoCloseable {
         } catch (StatusRuntimeException e) {
             Status.Code code = e.getStatus().getCode();
             if (code == Status.Code.DEADLINE_EXCEEDED) {
+                if (!answers(limit.compareTo(PROBE_LIMIT) < 0 ? limit : PROBE_LIMIT)) {
+                    isFrozen = true;
+                }
                 throw new ProviderException(
                         "the provider " + name + " did not answer " + bare + " within " + limit.toSeconds() + " s");
             }
             throw new ProviderException(
                     process.ending().orElse("the provider " + name + " failed with " + code) + " during " + bare);
+        }
+    }
+
+    /// Tells a slow call from a frozen process. A refusal is an answer too.
+    private boolean answers(Duration limit) {
+        try {
+            // No provider has this method, so its server answers without the provider's code.
+            send(
+                    ProviderGrpc.getStopProviderMethod(),
+                    "althing.Probe/Probe",
+                    StopProvider.Request.getDefaultInstance(),
+                    limit);
+            return true;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED;
         }
     }
 

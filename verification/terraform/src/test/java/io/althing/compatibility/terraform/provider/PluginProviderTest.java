@@ -2,6 +2,7 @@ package io.althing.compatibility.terraform.provider;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.althing.compatibility.terraform.TerraformProgram;
 import io.althing.format.hcl.value.HclJson;
@@ -95,9 +96,14 @@ class PluginProviderTest {
             new ProcessBuilder("sh", "-c", "kill -STOP " + random.pid()).start().waitFor();
             assertThatThrownBy(() -> random.apply("random_pet", Value.NULL, planned, pet))
                     .hasMessageContaining("did not answer ApplyResourceChange within 1 s");
-            ProcessHandle.of(random.pid()).orElseThrow().destroyForcibly();
             assertThatThrownBy(() -> random.validateResource("random_pet", pet))
-                    .hasMessageContaining("crashed with exit status 137");
+                    .hasMessageContaining("has stopped answering");
+            ProcessHandle.of(random.pid()).orElseThrow().destroyForcibly();
+            Polling.await(
+                    "the report of the crash",
+                    LIMIT,
+                    () -> String.valueOf(catchThrowable(() -> random.validateResource("random_pet", pet)))
+                            .contains("crashed with exit status 137"));
         }
     }
 
