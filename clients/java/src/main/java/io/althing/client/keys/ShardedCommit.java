@@ -14,10 +14,12 @@ import io.althing.client.error.RefusedException;
 import io.althing.client.error.UnavailableException;
 import io.grpc.MethodDescriptor;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,6 +27,7 @@ import java.util.function.Supplier;
 /// follows Peng and Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
 /// Notifications", section 2.2: prewrites, a timestamp, the commit of the primary, and then the
 /// secondaries.
+import java.util.stream.IntStream;
 
 final class ShardedCommit {
     private final ShardRouter router;
@@ -33,6 +36,9 @@ final class ShardedCommit {
 
     /// What each cluster has to write and to check, in the order of the keys.
     private final Map<ClusterCalls, CommitKeysRequest.Builder> parts = new LinkedHashMap<>();
+
+    /// The clusters that have not responded. A rollback does not wait for them again.
+    private final Set<ClusterCalls> silent = new HashSet<>();
 
     ShardedCommit(ShardRouter router, CommitKeysRequest request) {
         this.router = router;
@@ -87,14 +93,14 @@ final class ShardedCommit {
         } catch (AlthingException e) {
             // No commit was sent, so the order does not matter.
             var rollback = primary.send(KeyTransactionsGrpc.getRollbackMethod(), transaction);
-            if (!(e instanceof UnavailableException)) {
+            finish(secondaries, 0);
+            if (!silent.contains(primary)) {
                 primary.succeeds(rollback);
             }
-            finish(secondaries, 0, !(e instanceof UnavailableException));
             throw e;
         }
         decide(primary, secondaries, timestamp);
-        if (finish(secondaries, timestamp, true)) {
+        if (finish(secondaries, timestamp)) {
             primary.succeeds(primary.send(ShardsGrpc.getForgetMethod(), transaction));
         }
         return timestamp;
@@ -153,6 +159,9 @@ final class ShardedCommit {
             } catch (AlthingException e) {
                 // A rollback that overtakes a prewrite would leave its locks behind.
                 failure = failure == null ? e : failure;
+                if (e instanceof UnavailableException) {
+                    silent.add(cluster);
+                }
             }
         }
         if (failure != null) {
@@ -178,7 +187,7 @@ final class ShardedCommit {
         try {
             primary.commitPrimary(ShardRouter.finish(transaction, timestamp));
         } catch (RefusedException e) {
-            finish(secondaries, 0, true);
+            finish(secondaries, 0);
             throw e;
         }
     }
@@ -187,10 +196,13 @@ final class ShardedCommit {
     ///
     /// @param timestamp 0 rolls back
     /// @return whether all have confirmed it
-    private boolean finish(List<ClusterCalls> secondaries, long timestamp, boolean waits) {
+    private boolean finish(List<ClusterCalls> secondaries, long timestamp) {
         var responses = secondaries.stream()
                 .map(cluster -> cluster.send(ShardsGrpc.getFinishMethod(), ShardRouter.finish(transaction, timestamp)))
                 .toList();
-        return waits && responses.stream().allMatch(router.home::succeeds);
+        return IntStream.range(0, secondaries.size())
+                        .filter(i -> !silent.contains(secondaries.get(i)) && router.home.succeeds(responses.get(i)))
+                        .count()
+                == secondaries.size();
     }
 }

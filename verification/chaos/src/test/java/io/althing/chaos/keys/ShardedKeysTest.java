@@ -133,6 +133,7 @@ class ShardedKeysTest {
                             () -> put(brief.shards(), TransactOptions.defaults(), "after", List.of("away", "yonder")))
                     .isInstanceOf(UnavailableException.class)
                     .hasMessageContainingAll("did not commit", "the cluster second");
+            assertThat(admin.contention("home").transactions()).isEmpty();
             assertThat(get("away")).isEqualTo("before");
         } finally {
             second.restart(0);
