@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 /// The cases of Kleppmann's Hermitage, for each level and mode, in one cluster and across two. Each
 /// has an anomaly exactly where Hermitage reports one for PostgreSQL's level of the same strength.
 

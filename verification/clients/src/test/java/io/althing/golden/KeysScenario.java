@@ -13,6 +13,7 @@ import io.althing.feature.keys.state.TxId;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import java.util.List;
+
 /// Every operation and table of the feature `keys`.
 
 record KeysScenario(Recording log) {

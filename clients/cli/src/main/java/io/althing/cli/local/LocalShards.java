@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+
 /// Several clusters on this machine, which divide the sharded keys by their first letter.
 
 final class LocalShards {

@@ -11,6 +11,7 @@ import io.althing.client.Althing;
 import io.althing.client.keys.KeyContention;
 import java.time.Duration;
 import java.time.Instant;
+
 /// Shows who waits for whom, and the keys with most conflicts.
 
 public final class KeyTransactionsCommand extends ClusterCommand {

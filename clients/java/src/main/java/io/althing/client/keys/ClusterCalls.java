@@ -15,6 +15,7 @@ import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+
 /// Sends requests to one cluster.
 ///
 /// @param name in the map; empty for the cluster that the client is connected to

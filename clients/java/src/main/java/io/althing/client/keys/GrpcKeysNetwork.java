@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+
 /// The network of real clients. It connects to further clusters when they are first needed.
 
 public final class GrpcKeysNetwork implements KeysNetwork {

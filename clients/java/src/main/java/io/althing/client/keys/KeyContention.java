@@ -4,6 +4,7 @@ import io.althing.api.v1.ListKeyTransactionsResponse;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+
 /// The transactions that hold or await locks in one cluster, and its keys with most conflicts. Keys
 /// are cut after 200 bytes.
 ///

@@ -6,6 +6,7 @@ import io.althing.client.error.RefusedException;
 import io.althing.client.error.UnavailableException;
 import io.althing.client.error.UnknownOutcomeException;
 import org.jspecify.annotations.Nullable;
+
 /// Tells the refusals of transactions over keys apart.
 
 final class KeyFailures {

@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+
 /// One attempt of a transaction. It reads one snapshot and its own writes, and writes nothing
 /// before the commit. Not thread-safe; each method may block.
 ///

@@ -10,6 +10,7 @@ import io.althing.client.messaging.NewMessage;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+
 /// Runs transactions over the ordinary keys, or over the sharded keys. Any thread.
 
 public final class KeyTransactions {

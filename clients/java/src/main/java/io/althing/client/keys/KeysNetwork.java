@@ -5,6 +5,7 @@ import io.althing.client.rpc.RetryMode;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+
 /// All that transactions need of their surroundings. The simulator has its own; programs do not use
 /// this.
 

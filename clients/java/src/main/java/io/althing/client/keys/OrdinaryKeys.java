@@ -4,6 +4,7 @@ import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.KeyTransactionsGrpc;
 import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
+
 /// The keys of one cluster, where a commit is one log entry.
 
 final class OrdinaryKeys implements TransactedKeys {

@@ -7,6 +7,7 @@ import io.althing.api.v1.ReadKeysResponse;
 import io.althing.api.v1.ShardTimestamp;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.UnavailableException;
+
 /// The sharded keys: each request goes to the cluster that has them.
 
 final class RoutedKeys implements TransactedKeys {

@@ -19,6 +19,7 @@ import io.althing.client.kv.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+
 /// Shows and changes the map of sharded keys. Its methods block, and need the role root in all
 /// clusters. Each may be repeated after a failure.
 

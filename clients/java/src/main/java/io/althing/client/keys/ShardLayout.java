@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+
 /// The map of sharded keys.
 ///
 /// @param name of the cluster that was asked; empty if it is in no map

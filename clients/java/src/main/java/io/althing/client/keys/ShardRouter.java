@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+
 /// Knows which cluster has which sharded keys, and removes the locks that other clients have left.
 /// Any thread.
 

@@ -23,12 +23,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
 /// One commit of sharded keys. It takes one step if one cluster has all of its keys. Otherwise it
 /// follows Peng and Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
 /// Notifications", section 2.2: prewrites, a timestamp, the commit of the primary, and then the
 /// secondaries.
-import java.util.stream.IntStream;
-
 final class ShardedCommit {
     private final ShardRouter router;
     private final KeyTransactionId transaction;

@@ -1,6 +1,7 @@
 package io.althing.client.keys;
 
 import org.jspecify.annotations.Nullable;
+
 /// Keys that are spread over several clusters. They are a keyspace of their own, which only
 /// transactions read and change. Connect to the cluster that keeps the map; the others get the same
 /// login. Any thread.

@@ -3,6 +3,7 @@ package io.althing.client.keys;
 import io.althing.client.error.RefusedException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+
 /// The time that a transaction or a move has left, and its pauses.
 
 final class TimeLimit {

@@ -1,6 +1,7 @@
 package io.althing.client.keys;
 
 import java.time.Duration;
+
 /// How a transaction over keys runs. Immutable.
 ///
 /// @param timeout for all attempts together, at most 2 minutes. The locks of a client that dies

@@ -4,6 +4,7 @@ import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
 import io.althing.client.error.UnknownOutcomeException;
+
 /// The ordinary or the sharded keys, as transactions read and commit them.
 
 interface TransactedKeys {

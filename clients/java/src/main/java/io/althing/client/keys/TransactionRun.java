@@ -10,6 +10,7 @@ import io.althing.api.v1.ReadKeysResponse;
 import io.althing.client.kv.Bytes;
 import java.util.HashSet;
 import java.util.Set;
+
 /// What the attempts of one transaction share: the deadline, and the locks. A transaction keeps its
 /// locks after a conflict, so that its next attempt need not queue again.
 

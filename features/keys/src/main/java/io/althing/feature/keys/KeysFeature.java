@@ -15,6 +15,7 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.util.List;
+
 /// Transactions over keys, in one cluster and across several.
 
 public final class KeysFeature implements Feature {

@@ -26,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+
 /// `./althing bench --transact`: transfers between two accounts, with the SDK and with the STM of
 /// etcd's Go client.
 ///

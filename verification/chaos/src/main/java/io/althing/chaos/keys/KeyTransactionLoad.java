@@ -34,6 +34,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /// Transfers and appends at both isolation levels, over the ordinary keys and over keys that are
 /// sharded across two clusters. Clients die between any two requests, ranges move, and the second
 /// cluster is killed too.

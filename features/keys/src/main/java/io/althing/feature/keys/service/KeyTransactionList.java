@@ -11,6 +11,7 @@ import io.althing.feature.keys.state.TxId;
 import io.althing.store.module.KeyspaceView;
 import java.util.Comparator;
 import java.util.Objects;
+
 /// Describes open transactions and conflicts for operators.
 
 final class KeyTransactionList {

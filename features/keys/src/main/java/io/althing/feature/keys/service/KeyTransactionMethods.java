@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+
 /// althing.v1.KeyTransactions.
 
 final class KeyTransactionMethods {

@@ -20,6 +20,7 @@ import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+
 /// Converts between the messages of the native API and the records of the state.
 
 final class KeysMessages {

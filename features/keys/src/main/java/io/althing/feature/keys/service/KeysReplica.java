@@ -15,6 +15,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+
 /// What the methods need of their member. The simulator has its own. Futures fail with a
 /// [StatusRuntimeException].
 

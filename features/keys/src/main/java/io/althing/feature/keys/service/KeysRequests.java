@@ -14,6 +14,7 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+
 /// Replicates operations, and turns their refusals into errors.
 
 final class KeysRequests {

@@ -37,6 +37,7 @@ import io.althing.store.module.KeyspaceView;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+
 /// althing.v1.Shards.
 
 final class ShardMethods {

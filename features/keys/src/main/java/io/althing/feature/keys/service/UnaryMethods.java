@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+
 /// The handlers of a service whose methods are all unary, so that gRPC and the simulator call the
 /// same code.
 

@@ -4,6 +4,7 @@ import io.althing.store.module.Workspace;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /// Keeps the keys with most conflicts.
 
 public final class ConflictTallies {

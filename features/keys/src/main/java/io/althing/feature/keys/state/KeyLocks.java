@@ -5,6 +5,7 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
+
 /// The locks of pessimistic transactions: exclusive, granted in the order of the requests.
 ///
 /// They make transactions wait instead of conflict. Isolation does not depend on them, because each

@@ -2,6 +2,7 @@ package io.althing.feature.keys.state;
 
 import io.althing.store.data.Bytes;
 import java.nio.charset.StandardCharsets;
+
 /// A key in one of the two keyspaces that transactions use.
 
 public record KeyName(boolean isSharded, Bytes key) {

@@ -4,6 +4,7 @@ import io.althing.platform.state.Refusal;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import org.jspecify.annotations.Nullable;
+
 /// Keeps how transactions have ended. A transaction ends once: a client that has lost the response
 /// to its commit asks here, and a request that arrives after a rollback is refused.
 

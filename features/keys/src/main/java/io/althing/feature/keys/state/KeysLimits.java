@@ -3,6 +3,7 @@ package io.althing.feature.keys.state;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.time.Duration;
+
 /// Limits of transactions over keys.
 
 public final class KeysLimits {

@@ -11,6 +11,7 @@ import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /// The state machine of transactions over keys.
 
 public final class KeysModule extends TypedStateMachine<KeysOperation> {

@@ -6,6 +6,7 @@ import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.List;
+
 /// The operations of transactions over keys. keys.proto and shards.proto describe them.
 
 public sealed interface KeysOperation {

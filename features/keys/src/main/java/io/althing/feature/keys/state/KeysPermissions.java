@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+
 /// The permissions that transactions over keys need.
 
 public final class KeysPermissions {

@@ -1,6 +1,7 @@
 package io.althing.feature.keys.state;
 
 import io.althing.platform.state.Refusal;
+
 /// Why a request of a transaction over keys was refused.
 
 public enum KeysReason implements Refusal.Reason {

@@ -4,6 +4,7 @@ import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /// The responses to a [KeysOperation].
 
 public sealed interface KeysResponse extends ModuleResponse {

@@ -8,6 +8,7 @@ import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
+
 /// The tables of transactions over keys.
 
 public final class KeysTables {

@@ -2,6 +2,7 @@ package io.althing.feature.keys.state;
 
 import io.althing.platform.encoding.Validated;
 import java.util.List;
+
 /// A step that changes the map of sharded keys, or moves a range.
 
 public sealed interface MapChange {

@@ -8,6 +8,7 @@ import io.althing.store.module.Workspace;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /// Decides whether a transaction over ordinary keys commits. Its writes follow in the same batch.
 ///
 /// The first committer of a key wins, which gives snapshot isolation. If all reads still hold too,

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /// One cluster's part in the commit of sharded keys: Peng and Dabek, "Large-scale Incremental
 /// Processing Using Distributed Transactions and Notifications", section 2.2.
 ///

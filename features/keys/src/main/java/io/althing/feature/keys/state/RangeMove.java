@@ -4,6 +4,7 @@ import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import org.jspecify.annotations.Nullable;
+
 /// The move of a range of sharded keys to another cluster.
 ///
 /// @param id a timestamp, so later moves have greater ids; 0 before the move has begun

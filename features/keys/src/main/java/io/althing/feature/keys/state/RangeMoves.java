@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /// The map of sharded keys, and the moves of ranges between clusters.
 ///
 /// The source stops serving a slice before the target begins, so two clusters never serve one key,

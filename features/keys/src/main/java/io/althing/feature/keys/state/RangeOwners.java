@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+
 /// Assigns each key to a cluster, or to none. Immutable.
 ///
 /// @param pieces in order. The first begins at the empty key, and each ends where the next begins

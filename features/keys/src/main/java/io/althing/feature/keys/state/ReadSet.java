@@ -6,6 +6,7 @@ import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /// The reads of a transaction that must still hold when it commits.
 
 public record ReadSet(List<Point> points, List<Span> spans) {

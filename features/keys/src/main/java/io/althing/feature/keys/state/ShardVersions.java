@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /// The versions of sharded keys, and the timestamps that order them.
 ///
 /// The oracle gives out even timestamps. A commit in one step takes the odd number after the

@@ -3,6 +3,7 @@ package io.althing.feature.keys.state;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import org.jspecify.annotations.Nullable;
+
 /// A write of a sharded key.
 ///
 /// @param value null deletes the key

@@ -3,6 +3,7 @@ package io.althing.feature.keys.state;
 import io.althing.platform.encoding.Validated;
 import io.althing.platform.state.Timer;
 import java.util.HexFormat;
+
 /// Identifies a transaction. The random part is a capability: only its client, root and the clients
 /// of sharded keys learn it.
 ///

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+
 /// Checks transactions that append to lists, as Kingsbury and Alvaro do in "Elle: Inferring
 /// Isolation Anomalies from Experimental Observations". A list shows the order of its writes, so
 /// the graph of dependencies is known, and must have no cycle that the isolation level forbids.

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
 /// Random transactions of two kinds, and the check of their results. Any thread.
 ///
 /// Transfers keep the sum of a bank, in which an empty account is deleted. Appends to lists are

@@ -15,6 +15,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+
 /// Delays, loses and repeats the requests of simulated clients. A request that its client has given
 /// up on may still arrive.
 

@@ -14,6 +14,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+
 /// One simulated run of transactions over keys. The seed chooses the keyspace and the isolation
 /// level.
 ///

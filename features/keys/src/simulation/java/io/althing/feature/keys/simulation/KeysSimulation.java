@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
+
 /// Adds the command `keys` to the simulator. Transactions over keys need several clusters, so they
 /// have runs of their own, and the other runs leave the feature out.
 

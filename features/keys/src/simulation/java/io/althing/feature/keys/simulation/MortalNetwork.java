@@ -5,6 +5,7 @@ import io.althing.client.rpc.RetryMode;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+
 /// The network of a client that dies before one of its requests, and sends nothing more. For one
 /// thread.
 

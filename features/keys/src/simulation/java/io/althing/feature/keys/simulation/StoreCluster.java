@@ -30,6 +30,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+
 /// A simulated cluster: one log, and members whose stores apply it only when they have to, so that
 /// reads without the leader see old states. Raft itself is left to the other simulations.
 

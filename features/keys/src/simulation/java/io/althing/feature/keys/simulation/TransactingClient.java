@@ -8,6 +8,7 @@ import io.althing.client.keys.ShardedKeys;
 import io.althing.client.keys.TransactOptions;
 import io.althing.client.keys.TransactionBody;
 import java.util.function.Consumer;
+
 /// Runs transactions over the ordinary or the sharded keys.
 
 @FunctionalInterface

@@ -5,6 +5,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
+
 /// Runs blocking code and timers in simulated time. Each actor has a thread, but only one of them
 /// runs at any moment, so the order of all steps depends on the seed alone.
 

@@ -41,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+
 /// Serves transactions over keys from a running member.
 
 public final class MemberReplica implements KeysReplica, MetricsSource {
