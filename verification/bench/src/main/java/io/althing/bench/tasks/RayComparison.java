@@ -62,7 +62,9 @@ public final class RayComparison {
     private Map<String, Long> onAlthing() throws IOException {
         String classPath = ServerProgram.ofProperty().tasksClassPath();
         Map<String, Long> figures;
-        try (var members = new MemberProcesses(folder, 1, _ -> List.of());
+        // Closing the members empties their folder.
+        Path data = Files.createDirectory(folder.resolve("members"));
+        try (var members = new MemberProcesses(data, 1, _ -> List.of());
                 var processes = new TaskProcesses(folder, classPath, List.of())) {
             processes.startAgent("agent", List.of(), List.of("--server=" + members.endpoint(0), "--cpus=" + cpus));
             processes.awaitAgent("agent");
