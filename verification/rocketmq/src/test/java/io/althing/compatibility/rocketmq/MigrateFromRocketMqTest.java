@@ -155,11 +155,12 @@ class MigrateFromRocketMqTest {
         try (var broker = new RealBroker(folder);
                 var second = new RocketMqCluster()) {
             fill(broker);
+            String delayed = broker.hasTimers() ? "delayed messages +2 +2" : "delayed messages +1 +1";
             assertThat(migrate(0, cluster, "--from", broker.nameServer, "--dry-run"))
                     .contains("nothing was written");
-            assertThat(migrate(0, cluster, "--from", broker.nameServer)).containsPattern("delayed messages +1 +1");
+            assertThat(migrate(0, cluster, "--from", broker.nameServer)).containsPattern(delayed);
             broker.stop();
-            assertThat(migrate(0, second, broker.store.toString())).containsPattern("delayed messages +1 +1");
+            assertThat(migrate(0, second, broker.store.toString())).containsPattern(delayed);
             assertThat(migrate(0, second, broker.store.toString())).contains("wrote 0 items");
 
             for (RocketMqCluster target : List.of(cluster, second)) {
@@ -184,7 +185,7 @@ class MigrateFromRocketMqTest {
         }
     }
 
-    /// Two queues with 200 messages each, of which one group has consumed 50 and another 199; a message for
+    /// Two queues with 200 messages each, of which one group has consumed 50 and another 199; messages for
     /// later; a dead letter.
     private static void fill(RealBroker broker) throws Exception {
         try (var clients = new ClassicClients(broker.nameServer)) {
@@ -202,6 +203,11 @@ class MigrateFromRocketMqTest {
             var later = message("orders", "later");
             later.setDelayTimeLevel(18);
             producer.send(later);
+            if (broker.hasTimers()) {
+                var timed = message("orders", "in an hour");
+                timed.setDelayTimeSec(3_600);
+                producer.send(timed);
+            }
             String address = admin.examineTopicRouteInfo("orders")
                     .getBrokerDatas()
                     .getFirst()

@@ -87,6 +87,11 @@ final class RealBroker implements AutoCloseable {
         }
     }
 
+    /// Returns whether it is RocketMQ 5, which delays messages by any time.
+    boolean hasTimers() {
+        return Files.exists(store.resolve("timerwheel"));
+    }
+
     /// Lets the broker write its files.
     void stop() {
         while (!processes.isEmpty()) {

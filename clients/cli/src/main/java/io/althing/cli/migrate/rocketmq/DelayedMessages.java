@@ -17,7 +17,6 @@ import java.util.Set;
 final class DelayedMessages implements Part<DelayedMessages.Delayed> {
     private static final String KEYS = "rocketmq-migration/";
     private static final String BY_LEVEL = "SCHEDULE_TOPIC_XXXX";
-    private static final String BY_TIME = "rmq_sys_wheel_timer";
     private static final int BODY_BYTES_MAX = 1_000_000;
 
     /// RocketMQ's default of `messageDelayLevel`.
@@ -26,6 +25,16 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
 
     /// Does not keep the message, as there can be millions.
     record Delayed(String key, String topic, Instant due, SourceQueue queue, long offset) {}
+
+    /// What a broker has delivered to its topics.
+    ///
+    /// @param offsets by level
+    record Delivered(SourceBroker broker, JsonObject offsets, long timersDoneMillis) {
+        static Delivered of(SourceBroker broker) throws IOException {
+            return new Delivered(
+                    broker, broker.settings(SourceBroker.Settings.DELAY_OFFSETS), broker.timersDoneMillis());
+        }
+    }
 
     private final Althing althing;
     private final Set<String> topics;
@@ -39,24 +48,23 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
         this.inventory = inventory;
     }
 
-    void add(SourceBroker broker) throws IOException {
-        JsonObject delivered = broker.settings(SourceBroker.Settings.DELAY_OFFSETS);
+    void add(Delivered delivered) throws IOException {
+        SourceBroker broker = delivered.broker();
         for (int level = 1; level <= LEVEL_SECONDS.size(); level++) {
             var queue = SourceQueue.of(broker, BY_LEVEL, level - 1);
             for (BrokerMessage message :
-                    queue.from(queue.within(SourceCatalog.number(delivered, Integer.toString(level), 0)))) {
+                    queue.from(queue.within(SourceCatalog.number(delivered.offsets(), Integer.toString(level), 0)))) {
                 add(queue, message, message.storedMillis() + 1_000L * LEVEL_SECONDS.get(level - 1));
             }
         }
-        var timers = SourceQueue.of(broker, BY_TIME, 0);
-        long doneMillis = broker.timersDoneMillis();
+        var timers = SourceQueue.of(broker, SourceBroker.TIMERS, 0);
         for (BrokerMessage message : timers.from(timers.ends().first())) {
             String due = message.property("TIMER_OUT_MS");
             String recalled = message.property("TIMER_DEL_UNIQKEY");
             if (!recalled.isEmpty()) {
                 String id = recalled.substring(recalled.lastIndexOf('+') + 1);
                 all.keySet().removeIf(key -> key.startsWith(KEYS + message.property("REAL_TOPIC") + "/" + id + "/"));
-            } else if (due.matches("\\d{1,18}") && Long.parseLong(due) >= doneMillis) {
+            } else if (due.matches("\\d{1,18}") && Long.parseLong(due) >= delivered.timersDoneMillis()) {
                 add(timers, message, Long.parseLong(due));
             }
         }

@@ -71,13 +71,19 @@ public final class RocketMqMigration extends MigrateCommand {
 
     private void read(Althing althing, Inventory inventory) throws IOException {
         MessagingAdmin admin = althing.messagingAdmin();
+        // This is read before the ends of the queues: a message that becomes due in between is then copied
+        // twice. In the other order it would be lost.
+        var delivered = new ArrayList<DelayedMessages.Delivered>();
+        for (SourceBroker broker : brokers) {
+            delivered.add(DelayedMessages.Delivered.of(broker));
+        }
         var catalog = new SourceCatalog(inventory, Set.copyOf(List.of(skipped.split(","))));
         for (SourceBroker broker : brokers) {
             catalog.add(broker);
         }
         var delayed = new DelayedMessages(althing, catalog.topics.keySet(), inventory);
-        for (SourceBroker broker : brokers) {
-            delayed.add(broker);
+        for (var each : delivered) {
+            delayed.add(each);
         }
         var topics = new ArrayList<TopicCopy>();
         for (var topic : catalog.topics.entrySet()) {

@@ -27,6 +27,7 @@ final class RunningBroker implements SourceBroker {
     private static final int PULL = 11;
     private static final int LAST_OFFSET = 30;
     private static final int FIRST_OFFSET = 31;
+    private static final int TIMER_CHECKPOINT = 60;
     private static final int CLUSTERS = 106;
 
     /// RocketMQ 4.9.4: a broker sends strict JSON from that version on.
@@ -159,9 +160,17 @@ final class RunningBroker implements SourceBroker {
         return messages;
     }
 
+    /// The clock does not tell this, as a broker can be behind with its timers. RocketMQ 4 has none.
     @Override
-    public long timersDoneMillis() {
-        return System.currentTimeMillis();
+    public long timersDoneMillis() throws IOException {
+        if (ends(TIMERS, 0).next() <= 0) {
+            return 0;
+        }
+        var checkpoint = ByteBuffer.wrap(call(TIMER_CHECKPOINT, Map.of()).body());
+        if (checkpoint.remaining() < Long.BYTES) {
+            throw new IOException(origin + " does not tell which of its delayed messages it has delivered");
+        }
+        return checkpoint.getLong();
     }
 
     @Override

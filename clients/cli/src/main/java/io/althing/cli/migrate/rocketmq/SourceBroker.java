@@ -10,6 +10,9 @@ import java.util.List;
 
 /// One broker of RocketMQ: while it runs, or its files.
 interface SourceBroker extends Closeable {
+    /// The topic in which RocketMQ 5 keeps messages with a time.
+    String TIMERS = "rmq_sys_wheel_timer";
+
     /// The settings of a broker. Its files and its responses have the same JSON.
     enum Settings {
         TOPICS("topics.json", 21, "topicConfigTable"),
