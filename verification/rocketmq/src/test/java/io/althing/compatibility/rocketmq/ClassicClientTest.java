@@ -53,12 +53,14 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// RocketMQ's classic clients and `mqadmin`, unchanged, with three members. The last tests change the cluster.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClassicClientTest {
     private static final Duration LONG = Duration.ofSeconds(90);
+    private static final String SLOW = "it is slow: give -Dalthing.effort=2";
 
     private static RocketMqCluster cluster;
 
@@ -110,6 +112,7 @@ class ClassicClientTest {
     }
 
     @TestFactory
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+", disabledReason = SLOW)
     Stream<DynamicTest> theOldestClientForJava() throws Exception {
         var path = new ArrayList<URL>();
         try (var jars = Files.newDirectoryStream(Path.of("target", "old-client"))) {
@@ -216,6 +219,7 @@ class ClassicClientTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+", disabledReason = SLOW)
     void mqadminManagesTopicsGroupsAndProgress() throws Exception {
         assertThat(mqadmin("clusterList")).containsPattern("DefaultCluster +althing +0 +127.0.0.1");
         assertThat(mqadmin("updateTopic -c DefaultCluster -t managed -r 1 -w 1"))

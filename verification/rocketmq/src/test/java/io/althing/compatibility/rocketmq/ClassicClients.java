@@ -3,6 +3,7 @@ package io.althing.compatibility.rocketmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -40,8 +41,17 @@ final class ClassicClients implements AutoCloseable {
         client.setPollNameServerInterval(1_000);
         client.setHeartbeatBrokerInterval(1_000);
         client.setPersistConsumerOffsetInterval(200);
+        allowSlowResponses(client);
         stops.add(() -> stop.accept(client));
         return client;
+    }
+
+    private static void allowSlowResponses(ClientConfig client) {
+        try {
+            ClientConfig.class.getMethod("setMqClientApiTimeout", int.class).invoke(client, 60_000);
+        } catch (ReflectiveOperationException _) {
+            // The oldest client always waits for 3 s.
+        }
     }
 
     <P extends DefaultMQProducer> P start(P producer) throws MQClientException {
@@ -58,9 +68,18 @@ final class ClassicClients implements AutoCloseable {
                 .filter(method -> method.getName().equals("createTopic"))
                 .min(Comparator.comparing(method -> method.getParameterCount()))
                 .orElseThrow();
-        create.invoke(
-                producer, Arrays.copyOf(new Object[] {"DefaultCluster", topic, queues}, create.getParameterCount()));
-        return producer;
+        var arguments = Arrays.copyOf(new Object[] {"DefaultCluster", topic, queues}, create.getParameterCount());
+        // The client waits for only 3 s, which is too short for the first requests on a busy machine.
+        for (int attempt = 1; ; attempt++) {
+            try {
+                create.invoke(producer, arguments);
+                return producer;
+            } catch (InvocationTargetException e) {
+                if (attempt == 20) {
+                    throw e;
+                }
+            }
+        }
     }
 
     DefaultMQPushConsumer consumer(String group) {

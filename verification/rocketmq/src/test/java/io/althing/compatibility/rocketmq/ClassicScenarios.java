@@ -26,7 +26,6 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
-import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
@@ -51,7 +50,7 @@ public final class ClassicScenarios implements AutoCloseable {
     public void aTopicIsCreatedByItsFirstMessageWhichArrivesWithAllItsParts() throws Exception {
         var sent = new Message(name, "paid", "order-1 shop-2", 7, "hello".getBytes(StandardCharsets.UTF_8), true);
         sent.putUserProperty("région", "欧洲");
-        var result = clients.start(new DefaultMQProducer("senders")).send(sent);
+        var result = clients.producer(name + "-other", 1).send(sent);
 
         MessageExt received = take(clients.listen(name, name, "*"), 1).getFirst();
 
