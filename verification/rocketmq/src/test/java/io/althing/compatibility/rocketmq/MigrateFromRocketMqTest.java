@@ -185,8 +185,8 @@ class MigrateFromRocketMqTest {
         }
     }
 
-    /// Two queues with 200 messages each, of which one group has consumed 50 and another 199; messages for
-    /// later; a dead letter.
+    /// Two queues with 200 messages each, of which one group has consumed 50 and another 199;
+    /// messages for later; a dead letter.
     private static void fill(RealBroker broker) throws Exception {
         try (var clients = new ClassicClients(broker.nameServer)) {
             var admin = clients.configure(new DefaultMQAdminExt(60_000), DefaultMQAdminExt::shutdown);

@@ -160,7 +160,7 @@ final class RunningBroker implements SourceBroker {
         return messages;
     }
 
-    /// The clock does not tell this, as a broker can be behind with its timers. RocketMQ 4 has none.
+    /// A broker can be behind the clock with its timers. RocketMQ 4 has none.
     @Override
     public long timersDoneMillis() throws IOException {
         if (ends(TIMERS, 0).next() <= 0) {
