@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +33,9 @@ public final class ClassicBroker {
     final ProtocolContext context;
     final ClassicAuthenticator authenticator;
     final Set<ClassicConnection> connections = ConcurrentHashMap.newKeySet();
+
+    /// The memory of the requests that closed connections have left, and that have not begun.
+    final AtomicLong abandonedBytes = new AtomicLong();
 
     private final LongAdder requests = new LongAdder();
     private final LongAdder errors = new LongAdder();

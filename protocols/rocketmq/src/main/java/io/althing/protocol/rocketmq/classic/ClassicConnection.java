@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,17 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
     private static final int REQUEST_BYTES = 1_024;
 
     private static final int FIELD_BYTES = 128;
+
+    @Limit(
+            of = "waiting requests of all classic clients that have disconnected",
+            unit = Limit.Unit.BYTES,
+            beyond = "they are dropped")
+    private static final int ABANDONED_BYTES_MAX = 16 << 20;
+
+    /// The last offsets of a consumer that stops take less. They are never dropped.
+    private static final int FEW_BYTES = 256 << 10;
+
+    private static final long TURN_NANOS = 1_000_000;
 
     final Channel channel;
 
@@ -62,6 +74,11 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
     private final ClassicBroker broker;
     private final ClientConnection client;
 
+    /// The memory of the requests that have not begun.
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    private volatile boolean dropsRequests;
+
     /// For the event loop only.
     private int open;
 
@@ -72,7 +89,19 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         this.inOrder = MoreExecutors.newSequentialExecutor(broker.context.blockingExecutor());
         this.lease = MessagingAccess.of(broker.context).consumers().newLease();
         broker.connections.add(this);
-        channel.closeFuture().addListener(_ -> inOrder.execute(this::closed));
+        channel.closeFuture().addListener(_ -> disconnected());
+    }
+
+    /// Clients disconnect right after requests that have no response, so these are still served.
+    /// But the server no longer counts their memory, and they no longer wait for their user's rate.
+    private void disconnected() {
+        long left = waitingBytes.get();
+        boolean isTooMuch = broker.abandonedBytes.addAndGet(left) > ABANDONED_BYTES_MAX;
+        dropsRequests = left > FEW_BYTES && (isTooMuch || client.meter().pauseNanos() > 0);
+        inOrder.execute(() -> {
+            broker.abandonedBytes.addAndGet(-left);
+            closed();
+        });
     }
 
     InetSocketAddress localAddress() {
@@ -96,11 +125,25 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
             respond(request, heldBytes, RemotingResult.BUSY.reply("the client has " + OPEN_MAX + " open requests"));
             return;
         }
-        inOrder.execute(() -> WriteSource.run(
+        waitingBytes.addAndGet(heldBytes);
+        inOrder.execute(() -> serve(request, heldBytes));
+    }
+
+    private void serve(RemotingFrame request, long heldBytes) {
+        waitingBytes.addAndGet(-heldBytes);
+        if (dropsRequests) {
+            return;
+        }
+        long startNanos = System.nanoTime();
+        WriteSource.run(
                 this,
                 () -> begin(request)
                         .exceptionally(RemotingResult::replyTo)
-                        .thenAcceptAsync(reply -> respond(request, heldBytes, reply), channel.eventLoop())));
+                        .thenAcceptAsync(reply -> respond(request, heldBytes, reply), channel.eventLoop()));
+        if (System.nanoTime() - startNanos > TURN_NANOS) {
+            // A virtual thread keeps its processor until it waits, and all others share a few.
+            LockSupport.parkNanos(1);
+        }
     }
 
     private CompletableFuture<RemotingReply> begin(RemotingFrame request) {
@@ -113,6 +156,13 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
             return broker.serve(new ClassicCall(request, broker.authenticator.require(request, client), this));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /// Counts memory that outlasts its request; a negative number gives it back. Any thread.
+    void keep(long bytes) {
+        if (bytes != 0 && channel.isActive()) {
+            channel.eventLoop().execute(() -> hold(0, bytes));
         }
     }
 

@@ -9,7 +9,6 @@ import io.althing.feature.messaging.state.OffsetOperation;
 import io.althing.feature.messaging.state.OffsetReader;
 import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.filter.MessageFilter;
-import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.grpc.GrpcErrors;
@@ -78,6 +77,8 @@ final class ClassicGroups {
                 RemotingJson.text(consumer, "messageModel").equalsIgnoreCase("BROADCASTING"),
                 filters);
         member.validate();
+        // The session keeps the id, even if the consumer is refused later.
+        new OffsetOperation.JoinGroup(group, client, member, 0).validate();
         if (!access.may(call.caller(), ClassicCall.toConsumeAs(group))) {
             return CompletableFuture.failedFuture(GrpcErrors.of(Failure.PERMISSION_DENIED));
         }
@@ -92,7 +93,7 @@ final class ClassicGroups {
     }
 
     private GroupSession session(ClassicCall call, String group, String client) {
-        ConsumerGroup.checkName(group);
+
         var groups = call.connection().groups;
         GroupSession known = groups.get(group);
         if (known != null && known.client.equals(client) && !known.hasEnded()) {
@@ -109,7 +110,9 @@ final class ClassicGroups {
     }
 
     CompletableFuture<RemotingReply> leave(ClassicCall call) {
-        call.connection().producers.remove(call.request().text("producerGroup", ""));
+        if (call.connection().producers.remove(call.request().text("producerGroup", "")) != null) {
+            call.connection().keep(-ClassicProducer.BYTES);
+        }
         String group = call.request().text("consumerGroup", "");
         GroupSession session = call.connection().groups.remove(group);
         if (session == null) {

@@ -28,6 +28,9 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
     @Limit(of = "producer groups, and consumer groups, of a classic client")
     static final int GROUPS_MAX = 1_000;
 
+    /// An estimate of its memory.
+    static final int BYTES = 1_024;
+
     /// Lets a client be asked from now on.
     static ClassicProducer register(ClassicCall call, String group, MessagingAccess access) {
         var producer = new ClassicProducer(
@@ -36,7 +39,7 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
         if (producers.size() >= GROUPS_MAX && !producers.containsKey(group)) {
             throw new IllegalArgumentException("a client can have " + GROUPS_MAX + " producer groups");
         }
-        producers.put(group, producer);
+        call.connection().keep(producers.put(group, producer) == null ? BYTES : 0);
         return producer;
     }
 

@@ -165,6 +165,10 @@ final class ClassicPulls {
                     Consistency.SERIALIZABLE,
                     keys -> Observed.of(page(new MessagingReader(keys)), changes),
                     Observer.of(changed, waiting::onError))::close);
+            if (!call.connection().channel.isActive()) {
+                // The connection has cancelled only those that were waiting when it was closed.
+                waiting.cancel();
+            }
             return awaited.whenComplete((_, _) -> waitingPulls.remove(waiting));
         }
 

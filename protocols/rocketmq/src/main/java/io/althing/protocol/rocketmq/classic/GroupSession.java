@@ -13,6 +13,7 @@ import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.Subscription;
 import io.althing.protocol.rocketmq.remoting.RemotingJson;
 import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import io.althing.protocol.rocketmq.remoting.RemotingResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
@@ -25,6 +26,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A consumer on its connection: what its last heartbeat has said, and what it has to be told. Any thread.
 final class GroupSession {
+    /// Estimates of memory, without texts.
+    private static final int SESSION_BYTES = 4_096;
+
+    private static final int TOPIC_BYTES = 160;
+
+    /// Far beyond what a filter may have. It only bounds the parts into which one is split.
+    private static final int EXPRESSION_LENGTH_MAX = 32 << 10;
+
     /// What a consumer wants of a topic.
     ///
     /// @param filter see [MessageFilter]
@@ -40,6 +49,10 @@ final class GroupSession {
 
         /// Clients leave out empty tags, as in `paid || `.
         static String filter(String type, String expression) {
+            if (expression.length() > EXPRESSION_LENGTH_MAX) {
+                throw RemotingResult.BAD_FILTER.because(
+                        "the filter is too long: " + expression.length() + " characters");
+            }
             if (type.equals("SQL92")) {
                 return MessageFilter.SQL + expression;
             }
@@ -51,8 +64,9 @@ final class GroupSession {
         }
     }
 
-    /// @param members their ids
-    private record View(List<String> members, List<OffsetReader.Moved> moves) {}
+    /// @param members a hash of their ids, which can take a megabyte. Clients also look
+    ///     for changes every 20 s
+    private record View(int members, List<OffsetReader.Moved> moves) {}
 
     final String client;
 
@@ -70,7 +84,8 @@ final class GroupSession {
     private final Subscription changes;
     private volatile Map<String, Wanted> wanted = Map.of();
     private volatile boolean hasEnded;
-    private List<String> members = List.of();
+    private int members = List.of().hashCode();
+    private long keptBytes;
     private long movedRevision;
 
     GroupSession(ClassicCall call, String group, String client, StateAccess<MessagingRequest> state) {
@@ -85,7 +100,8 @@ final class GroupSession {
                 keys -> {
                     var reader = new OffsetReader(new MessagingReader(keys));
                     return new Observed<>(
-                            new View(reader.memberIds(group), reader.moves(group)), OffsetReader.changesOfGroup(group));
+                            new View(reader.memberIds(group).hashCode(), reader.moves(group)),
+                            OffsetReader.changesOfGroup(group));
                 },
                 Observer.of(this::changed, _ -> hasEnded = true));
     }
@@ -98,7 +114,7 @@ final class GroupSession {
                 movedRevision = Math.max(movedRevision, move.revision());
             }
         }
-        if (!view.members().equals(members)) {
+        if (view.members() != members) {
             members = view.members();
             connection.tell(RemotingRequest.MEMBERS_CHANGED, Map.of("consumerGroup", group), Bytes.EMPTY);
         }
@@ -111,6 +127,18 @@ final class GroupSession {
 
     void want(Map<String, Wanted> byTopic) {
         wanted = Map.copyOf(byTopic);
+        keep(SESSION_BYTES
+                + byTopic.entrySet().stream()
+                        .mapToLong(each -> TOPIC_BYTES
+                                + 2L
+                                        * (each.getKey().length()
+                                                + each.getValue().filter().length()))
+                        .sum());
+    }
+
+    private synchronized void keep(long bytes) {
+        connection.keep(bytes - keptBytes);
+        keptBytes = bytes;
     }
 
     @Nullable
@@ -134,5 +162,6 @@ final class GroupSession {
 
     void close() {
         changes.close();
+        keep(0);
     }
 }

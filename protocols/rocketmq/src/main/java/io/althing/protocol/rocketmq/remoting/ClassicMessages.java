@@ -3,6 +3,7 @@ package io.althing.protocol.rocketmq.remoting;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.platform.expansion.Expansion;
 import io.althing.store.data.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -49,6 +50,7 @@ public final class ClassicMessages {
 
     public static List<Sent> readBatch(RemotingFrame request) {
         var all = new ArrayList<Sent>();
+        var expansion = new Expansion();
         ByteBuf in = Unpooled.wrappedBuffer(request.body().array());
         try {
             while (in.isReadable()) {
@@ -59,7 +61,10 @@ public final class ClassicMessages {
                 int flag = in.skipBytes(3 * Integer.BYTES).readInt();
                 var body = Bytes.wrap(ByteBufUtil.getBytes(in.readSlice(in.readInt())));
                 String properties = in.readSlice(in.readUnsignedShort()).toString(StandardCharsets.UTF_8);
-                all.add(sent(request, properties, flag, body));
+                Sent sent = sent(request, properties, flag, body);
+                expansion.countElements((long) sent.message().keys().size()
+                        + sent.message().properties().size());
+                all.add(sent);
             }
         } catch (IndexOutOfBoundsException | IllegalArgumentException _) {
             throw RemotingResult.BAD_MESSAGE.because("the batch is not in RocketMQ's format");

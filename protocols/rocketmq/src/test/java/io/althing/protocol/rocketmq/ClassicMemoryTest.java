@@ -1,0 +1,118 @@
+package io.althing.protocol.rocketmq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.endpoint.TcpEndpoint;
+import io.althing.protocol.rocketmq.remoting.RemotingCodec;
+import io.althing.protocol.rocketmq.remoting.RemotingFrame;
+import io.althing.protocol.rocketmq.remoting.RemotingJson;
+import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import io.althing.store.data.Bytes;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// What a classic client makes a member keep is limited, or counts for its connection.
+class ClassicMemoryTest {
+    private final AtomicLong held = new AtomicLong();
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final Socket socket = new Socket();
+    private RocketMqFixture fixture;
+
+    @BeforeEach
+    void connect() throws Exception {
+        fixture = new RocketMqFixture(false);
+        Channel port = new ServerBootstrap()
+                .group(loop)
+                .channel(NioServerSocketChannel.class)
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.attr(TcpEndpoint.HELD_MEMORY).set(held::addAndGet);
+                        fixture.protocol
+                                .tcpEndpoints()
+                                .getFirst()
+                                .handlers()
+                                .apply(new ClientConnection("127.0.0.1", ""))
+                                .forEach(channel.pipeline()::addLast);
+                    }
+                })
+                .bind(InetAddress.getLoopbackAddress(), 0)
+                .sync()
+                .channel();
+        socket.connect(port.localAddress());
+        socket.setSoTimeout(60_000);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        socket.close();
+        loop.shutdownGracefully(0, 10, TimeUnit.SECONDS).awaitUninterruptibly();
+        fixture.close();
+    }
+
+    private RemotingFrame ask(RemotingRequest type, Map<String, String> fields, Bytes body) throws IOException {
+        var frame = new RemotingFrame(type.code, "JAVA", 0, 1, 0, "", new TreeMap<>(fields), body, false);
+        socket.getOutputStream().write(ByteBufUtil.getBytes(RemotingCodec.encode(frame)));
+        var in = new DataInputStream(socket.getInputStream());
+        var decoder = new EmbeddedChannel(new RemotingCodec());
+        do {
+            int length = in.readInt();
+            decoder.writeInbound(Unpooled.buffer().writeInt(length).writeBytes(in.readNBytes(length)));
+            frame = decoder.readInbound();
+        } while (!frame.isResponse());
+        return frame;
+    }
+
+    private RemotingFrame heartbeat(String client, String filter) throws IOException {
+        var consumer = Map.of(
+                "groupName", "mail", "subscriptionDataSet", List.of(Map.of("topic", "orders", "subString", filter)));
+        String body = RemotingJson.write(Map.of("clientID", client, "consumerDataSet", List.of(consumer)));
+        return ask(RemotingRequest.HEARTBEAT, Map.of(), Bytes.utf8(body));
+    }
+
+    @Test
+    void aConsumerCountsUntilItLeavesAndARefusedOneIsNotKept() throws IOException {
+        assertThat(heartbeat("c".repeat(100_000), "*").remark()).contains("id of a client");
+        assertThat(heartbeat("c", "a||".repeat(100_000)).remark()).contains("the filter is too long");
+        assertThat(held.get()).isZero();
+        assertThat(heartbeat("c", "t".repeat(30_000)).code()).isZero();
+        assertThat(held.get()).isGreaterThan(30_000);
+        assertThat(ask(RemotingRequest.LEAVE, Map.of("consumerGroup", "mail"), Bytes.EMPTY)
+                        .code())
+                .isZero();
+        assertThat(held.get()).isZero();
+    }
+
+    @Test
+    void aBatchWithVeryManyKeysIsRefusedWhileItIsRead() throws IOException {
+        byte[] properties = ("KEYS\1" + "k ".repeat(1_000)).getBytes(StandardCharsets.UTF_8);
+        var batch = Unpooled.buffer();
+        for (int i = 0; i < 101; i++) {
+            batch.writeZero(5 * Integer.BYTES).writeShort(properties.length).writeBytes(properties);
+        }
+        var reply = ask(RemotingRequest.SEND_BATCH, Map.of("b", "orders"), Bytes.wrap(ByteBufUtil.getBytes(batch)));
+        assertThat(reply.remark()).contains("send several smaller ones");
+    }
+}
