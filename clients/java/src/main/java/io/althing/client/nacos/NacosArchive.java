@@ -24,7 +24,11 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 
@@ -35,6 +39,11 @@ public final class NacosArchive {
     private static final String METADATA = ".metadata.yml";
     private static final String FIRST_METADATA = ".meta.yml";
     private static final int FILES_MAX = 10_000;
+
+    /// A file is described by about 12 parts of YAML, or by one line in the first version.
+    private static final int YAML_PARTS_MAX = 16 * FILES_MAX;
+
+    private static final int YAML_DEPTH_MAX = 8;
 
     /// The record at the end of a ZIP file without a comment, and where it counts the entries.
     private static final int END_BYTES = 22;
@@ -67,12 +76,14 @@ public final class NacosArchive {
         Map<String, String> apps = new HashMap<>();
         Objects.requireNonNullElse(firstMetadata, "")
                 .lines()
+                .filter(line -> !line.isEmpty())
+                .limit(2L * FILES_MAX)
                 .map(line -> line.split("=", 2))
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> apps.put(parts[0], parts[1]));
         List<Entry> entries = new ArrayList<>();
         texts.forEach((path, content) -> {
-            String[] names = path.split("/", -1);
+            String[] names = path.split("/", 3);
             if (names.length != 2
                     || !names[0].matches("[\\p{L}\\p{N}_:-][\\p{L}\\p{N}_.:-]*")
                     || names[0].equals("META-INF")) {
@@ -139,10 +150,15 @@ public final class NacosArchive {
             var settings = LoadSettings.builder()
                     .setSchema(new FailsafeSchema())
                     .setMaxAliasesForCollections(0)
+                    .setUseMarks(false)
+                    // The parser copies a long value again each time that it fills its buffer.
+                    .setBufferSize(1 << 18)
                     .build();
             // Some versions of Nacos begin with the name of a class.
-            root = new Load(settings).loadFromString(yaml.replaceFirst("^!!\\S+", ""));
-        } catch (YamlEngineException | StackOverflowError e) {
+            String plain = yaml.replaceFirst("^!!\\S+", "");
+            checkSize(new Parse(settings).parseString(plain));
+            root = new Load(settings).loadFromString(plain);
+        } catch (YamlEngineException e) {
             throw refusal(METADATA + " is no valid YAML");
         }
         if (!(root instanceof Map<?, ?> map && map.get("metadata") instanceof List<?> items)) {
@@ -154,6 +170,18 @@ public final class NacosArchive {
             described.put(text(fields, "group") + "/" + text(fields, "dataId"), fields);
         }
         return described;
+    }
+
+    /// Two bytes of YAML, which take nearly nothing in an archive, become an object of hundreds.
+    private static void checkSize(Iterable<Event> parts) {
+        int count = 0;
+        int depth = 0;
+        for (Event part : parts) {
+            depth += part instanceof CollectionStartEvent ? 1 : part instanceof CollectionEndEvent ? -1 : 0;
+            if (++count > YAML_PARTS_MAX || depth > YAML_DEPTH_MAX) {
+                throw refusal(METADATA + " has more than the descriptions of " + FILES_MAX + " files");
+            }
+        }
     }
 
     private static String text(Map<?, ?> fields, String name) {

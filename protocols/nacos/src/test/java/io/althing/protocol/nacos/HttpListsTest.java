@@ -4,10 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.client.nacos.NacosArchive;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -130,6 +134,20 @@ class HttpListsTest {
                 .contains("\"succCount\":2");
         assertThat(get(inTarget + "b.yml")).contains("\"content\":\"b\"", "\"yaml\"");
         assertThat(get(inTarget + "a.txt")).contains("\"shop\"");
+    }
+
+    @Test
+    void aDescriptionThatWouldFillTheHeapIsRefusedBeforeItIsLoaded() throws IOException {
+        for (String yaml : List.of("metadata: [" + "a,".repeat(200_000) + "a]", "metadata: " + "[".repeat(100_000))) {
+            var bytes = new ByteArrayOutputStream();
+            try (var zip = new ZipOutputStream(bytes)) {
+                zip.putNextEntry(new ZipEntry(".metadata.yml"));
+                zip.write(yaml.getBytes(StandardCharsets.UTF_8));
+            }
+            assertThat(upload("namespace=bomb", bytes.toByteArray()))
+                    .startsWith("400 ")
+                    .contains("more than the descriptions");
+        }
     }
 
     @Test

@@ -65,7 +65,12 @@ public final class ConfigPolls {
         var last = first;
         reads.add(first);
         for (Known file : readable.subList(1, readable.size())) {
-            last = last.thenComposeAsync(_ -> compare(caller, client, file, false), context.watchExecutor());
+            // The reads end when the client disconnects, because nothing counts their memory from then on.
+            last = last.thenComposeAsync(
+                    _ -> result.isDone()
+                            ? CompletableFuture.failedFuture(Status.CANCELLED.asRuntimeException())
+                            : compare(caller, client, file, false),
+                    context.watchExecutor());
             reads.add(last);
         }
         last.thenRun(() -> {

@@ -12,12 +12,15 @@ import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.config.Publication;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
+import io.grpc.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Exports and imports the ZIP files of Nacos' console.
@@ -25,7 +28,9 @@ final class ArchiveCalls {
     @Limit(of = "unpacked archive of an import", unit = Limit.Unit.BYTES)
     private static final int UNPACKED_BYTES_MAX = 16 << 20;
 
-    private static final int WAITING_MAX = 8;
+    /// Each has its files in memory until it ends, even if its client has disconnected.
+    @Limit(of = "imports and exports at one member at a time", beyond = "try later")
+    private static final int RUNNING_MAX = 3;
 
     /// What an import does with a file that exists.
     private enum Policy {
@@ -41,11 +46,12 @@ final class ArchiveCalls {
     private final ReadQueue worker;
 
     private final Executor callbacks;
+    private final Semaphore running = new Semaphore(RUNNING_MAX);
 
     ArchiveCalls(ProtocolContext context, NacosConfigs configs, ConfigCatalog catalog) {
         this.configs = configs;
         this.catalog = catalog;
-        this.worker = context.newRequestQueue("nacos-archives", 1, WAITING_MAX);
+        this.worker = context.newRequestQueue("nacos-archives", 1, RUNNING_MAX);
         this.callbacks = context.watchExecutor();
     }
 
@@ -55,7 +61,28 @@ final class ArchiveCalls {
                 NacosRoute.of("POST", this::importFiles, "/v3/admin/cs/config/import")));
     }
 
+    private CompletableFuture<NacosHttpResponse> limited(Supplier<CompletableFuture<NacosHttpResponse>> work) {
+        if (!running.tryAcquire()) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription(RUNNING_MAX + " imports or exports are running at this member: try later")
+                    .asRuntimeException();
+        }
+        // A client that disconnects cancels the result, whose own action would then not run.
+        return CompletableFuture.completedFuture(work)
+                .thenCompose(Supplier::get)
+                .whenComplete((_, _) -> running.release())
+                .copy();
+    }
+
     CompletableFuture<NacosHttpResponse> export(NacosHttpRequest call, Caller caller) {
+        return limited(() -> exportNow(call, caller));
+    }
+
+    CompletableFuture<NacosHttpResponse> importFiles(NacosHttpRequest call, Caller caller) {
+        return limited(() -> importNow(call, caller));
+    }
+
+    private CompletableFuture<NacosHttpResponse> exportNow(NacosHttpRequest call, Caller caller) {
         boolean isOld = call.version() == 1 && !call.isSet("exportV2");
         return catalog.search(caller, SearchCalls.filter(call, true), 0, Integer.MAX_VALUE)
                 .thenCompose(found -> worker.submit(caller, 0, () -> {
@@ -80,7 +107,7 @@ final class ArchiveCalls {
     }
 
     /// Checks the whole archive and all permissions before it writes a file.
-    CompletableFuture<NacosHttpResponse> importFiles(NacosHttpRequest call, Caller caller) {
+    private CompletableFuture<NacosHttpResponse> importNow(NacosHttpRequest call, Caller caller) {
         Policy policy = Stream.of(Policy.values())
                 .filter(each ->
                         call.parameter("policy").isEmpty() || each.name().equals(call.parameter("policy")))
