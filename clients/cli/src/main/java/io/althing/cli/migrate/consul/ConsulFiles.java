@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.DateTimeException;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
@@ -47,6 +48,8 @@ final class ConsulFiles {
                 | JsonParseException
                 | IllegalStateException
                 | IllegalArgumentException
+                | UnsupportedOperationException
+                | DateTimeException
                 | BufferUnderflowException e) {
             String reason = Objects.toString(e.getMessage(), "it ends too early")
                     .lines()
