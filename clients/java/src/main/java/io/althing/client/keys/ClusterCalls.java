@@ -71,6 +71,12 @@ record ClusterCalls(KeysNetwork network, String name, List<String> endpoints) {
                     .setRevision(settle(request.getTransaction(), e))
                     .build();
         } catch (AlthingException e) {
+            if (KeyFailures.has(e, "ENDED")) {
+                // A proxy may have repeated the request, so it can be this commit that has ended the transaction.
+                return CommitKeysResponse.newBuilder()
+                        .setRevision(settle(request.getTransaction(), e))
+                        .build();
+            }
             throw KeyFailures.beforeDecision(e, description());
         }
     }

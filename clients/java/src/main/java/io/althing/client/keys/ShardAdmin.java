@@ -174,13 +174,7 @@ public final class ShardAdmin {
             for (OpenKeyTransaction open : listed.getTransactionsList()) {
                 if (!open.getPrimaryCluster().isEmpty()
                         && open.getTransaction().getDeadlineMillis() < listed.getTimeMillis()) {
-                    router.resolve(
-                            cluster,
-                            PrewriteLock.newBuilder()
-                                    .setTransaction(open.getTransaction())
-                                    .setPrimaryCluster(open.getPrimaryCluster())
-                                    .setExpired(true)
-                                    .build());
+                    resolve(cluster, open);
                     removed++;
                 }
             }
@@ -196,5 +190,20 @@ public final class ShardAdmin {
             }
         }
         return removed;
+    }
+
+    private void resolve(ClusterCalls cluster, OpenKeyTransaction open) {
+        if (map().getClustersList().stream().noneMatch(each -> each.getName().equals(open.getPrimaryCluster()))) {
+            // No cluster can decide it, so it would block its keys and their move for ever.
+            cluster.call(ShardsGrpc.getFinishMethod(), ShardRouter.finish(open.getTransaction(), 0));
+            return;
+        }
+        router.resolve(
+                cluster,
+                PrewriteLock.newBuilder()
+                        .setTransaction(open.getTransaction())
+                        .setPrimaryCluster(open.getPrimaryCluster())
+                        .setExpired(true)
+                        .build());
     }
 }

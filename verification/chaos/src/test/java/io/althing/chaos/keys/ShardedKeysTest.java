@@ -3,23 +3,36 @@ package io.althing.chaos.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.api.v1.CommitKeysRequest;
+import io.althing.api.v1.KeyTransactionId;
+import io.althing.api.v1.KeyTransactionsGrpc;
+import io.althing.api.v1.KeyWrite;
+import io.althing.api.v1.PrewriteRequest;
+import io.althing.api.v1.ShardsGrpc;
+import io.althing.api.v1.ShardsRequest;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.error.InvalidRequestException;
 import io.althing.client.error.NotFoundException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.error.UnavailableException;
+import io.althing.client.keys.KeysNetwork;
 import io.althing.client.keys.ShardAdmin;
 import io.althing.client.keys.ShardedKeys;
 import io.althing.client.keys.TransactOptions;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Keys;
+import io.althing.client.rpc.RetryMode;
 import io.althing.feature.keys.simulation.MortalNetwork;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -140,6 +153,76 @@ class ShardedKeysTest {
             second.restart(0);
         }
         assertThat(get("yonder")).isEqualTo("before");
+    }
+
+    /// Passes the requests on, and sends those of one method through a function.
+    private record Tampering(KeysNetwork real, MethodDescriptor<?, ?> tampered, UnaryOperator<Object> change)
+            implements KeysNetwork {
+        @Override
+        @SuppressWarnings("unchecked") // The function keeps the type.
+        public <Q, A> CompletableFuture<A> send(
+                List<String> endpoints, MethodDescriptor<Q, A> method, Q request, RetryMode mode) {
+            return real.send(endpoints, method, method.equals(tampered) ? (Q) change.apply(request) : request, mode);
+        }
+
+        @Override
+        public <A> A await(CompletableFuture<A> response) {
+            return real.await(response);
+        }
+
+        @Override
+        public void pause(long nanosMax) {
+            real.pause(nanosMax);
+        }
+
+        @Override
+        public long nanoTime() {
+            return real.nanoTime();
+        }
+
+        @Override
+        public long randomId() {
+            return real.randomId();
+        }
+    }
+
+    @Test
+    void aCommitThatAProxyRepeatsTakesEffectOnce() {
+        put("", "counter");
+        KeysNetwork real = althing.shards().network();
+        var commit = KeyTransactionsGrpc.getCommitMethod();
+        var repeating = new Tampering(real, commit, request -> {
+            real.await(real.send(List.of(), commit, (CommitKeysRequest) request, RetryMode.WRITE));
+            return request;
+        });
+        new ShardedKeys(repeating).transact(tx -> {
+            tx.put("counter", tx.get("counter").orElseThrow().value().utf8() + "x");
+            return 0;
+        });
+        assertThat(get("counter")).isEqualTo("x");
+    }
+
+    @Test
+    void aLockThatNamesNoClusterOfTheMapIsCleanedUp() {
+        KeysNetwork real = althing.shards().network();
+        var now = real.await(real.send(
+                List.of(), ShardsGrpc.getTimestampMethod(), ShardsRequest.getDefaultInstance(), RetryMode.WRITE));
+        long deadlineMillis = now.getTimeMillis() + 3_000;
+        var prewrite = PrewriteRequest.newBuilder()
+                .setTransaction(KeyTransactionId.newBuilder().setId(1).setDeadlineMillis(deadlineMillis))
+                .setSnapshot(now.getTimestamp())
+                .addWrites(KeyWrite.newBuilder().setKey(Bytes.of("blocked").toByteString()));
+        var method = ShardsGrpc.getPrewriteMethod();
+        assertThatThrownBy(() -> real.await(real.send(List.of(), method, prewrite.build(), RetryMode.WRITE)))
+                .isInstanceOf(InvalidRequestException.class);
+        real.await(real.send(
+                List.of(), method, prewrite.setPrimaryCluster("nowhere").build(), RetryMode.WRITE));
+        Polling.await(
+                "the deadline",
+                Duration.ofMinutes(1),
+                () -> admin.transactions("home").getTimeMillis() > deadlineMillis);
+        admin.cleanUp();
+        assertThat(get("blocked")).isEqualTo("none");
     }
 
     @Test

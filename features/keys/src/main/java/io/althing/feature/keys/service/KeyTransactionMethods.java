@@ -55,8 +55,7 @@ final class KeyTransactionMethods {
         methods.add(KeyTransactionsGrpc.getCommitMethod(), this::commit);
         methods.add(
                 KeyTransactionsGrpc.getRollbackMethod(),
-                (caller, request) -> requests.send(caller, new KeysOperation.RollBack(id(request)))
-                        .thenApply(KeysMessages::outcome));
+                (caller, request) -> requests.decide(caller, new KeysOperation.RollBack(id(request))));
         methods.add(
                 KeyTransactionsGrpc.getListMethod(),
                 (caller, _) -> replica.read(
@@ -159,6 +158,7 @@ final class KeyTransactionMethods {
 
     private CompletableFuture<CommitKeysResponse> commit(Caller caller, CommitKeysRequest request) {
         KeysMessages.check(request.getReadsList(), request.getRangesList(), request.getWritesList());
+        replica.requireMemory(KeysLimits.OUTCOME_HEAP_PERCENT_MAX);
         TxId transaction = id(request.getTransaction());
         ReadSet reads = KeysMessages.reads(request.getReadsList(), request.getRangesList());
         if (request.getSharded()) {

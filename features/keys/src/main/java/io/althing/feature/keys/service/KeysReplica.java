@@ -34,6 +34,10 @@ public interface KeysReplica {
 
     boolean mayRead(Caller caller, KeyRange range);
 
+    /// Refuses a request that a full store allows although it leaves rows behind, if the state
+    /// takes more than this percentage of the heap.
+    default void requireMemory(int heapPercentMax) {}
+
     /// Returns the commands for the messages and the release of a commit.
     List<Command> effects(Caller caller, CommitKeysRequest request);
 

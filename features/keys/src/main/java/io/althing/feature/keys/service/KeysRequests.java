@@ -1,7 +1,9 @@
 package io.althing.feature.keys.service;
 
 import io.althing.api.v1.CommitKeysResponse;
+import io.althing.api.v1.KeyTransactionOutcome;
 import io.althing.feature.keys.state.KeyName;
+import io.althing.feature.keys.state.KeysLimits;
 import io.althing.feature.keys.state.KeysModule;
 import io.althing.feature.keys.state.KeysOperation;
 import io.althing.feature.keys.state.KeysPermissions;
@@ -33,6 +35,12 @@ final class KeysRequests {
     /// @param command an operation, or a batch that begins with one
     CompletableFuture<KeysResponse> send(Caller caller, Command command) {
         return replica.write(command).thenApply(result -> response(caller, result));
+    }
+
+    /// Sends an operation that stores how a transaction has ended.
+    CompletableFuture<KeyTransactionOutcome> decide(Caller caller, KeysOperation operation) {
+        replica.requireMemory(KeysLimits.OUTCOME_HEAP_PERCENT_MAX);
+        return send(caller, operation).thenApply(KeysMessages::outcome);
     }
 
     private KeysResponse response(Caller caller, CommandResult result) {

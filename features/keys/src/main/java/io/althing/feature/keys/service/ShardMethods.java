@@ -20,6 +20,7 @@ import io.althing.api.v1.ShardsGrpc;
 import io.althing.api.v1.ShardsResponse;
 import io.althing.api.v1.ValidateReadsRequest;
 import io.althing.feature.keys.state.KeyOutcomes;
+import io.althing.feature.keys.state.KeysLimits;
 import io.althing.feature.keys.state.KeysModule;
 import io.althing.feature.keys.state.KeysOperation;
 import io.althing.feature.keys.state.KeysPermissions;
@@ -67,10 +68,8 @@ final class ShardMethods {
         methods.add(ShardsGrpc.getValidateMethod(), this::validate);
         methods.add(
                 ShardsGrpc.getCommitPrimaryMethod(),
-                (caller, request) -> requests.send(
-                                caller,
-                                new KeysOperation.CommitPrimary(id(request.getTransaction()), request.getTimestamp()))
-                        .thenApply(KeysMessages::outcome));
+                (caller, request) -> requests.decide(
+                        caller, new KeysOperation.CommitPrimary(id(request.getTransaction()), request.getTimestamp())));
         methods.add(
                 ShardsGrpc.getGetOutcomeMethod(),
                 (caller, request) -> replica.read(
@@ -164,6 +163,8 @@ final class ShardMethods {
 
     private CompletableFuture<CommitKeysResponse> prewrite(Caller caller, PrewriteRequest request) {
         KeysMessages.check(List.of(), List.of(), request.getWritesList());
+        MapChange.checkName(request.getPrimaryCluster());
+        replica.requireMemory(KeysLimits.PREWRITE_HEAP_PERCENT_MAX);
         return requests.commit(
                 caller,
                 KeysModule.MACHINE.command(

@@ -31,6 +31,15 @@ public final class KeysLimits {
     @Limit(of = "time from the prewrite of sharded keys to their commit", beyond = "others may roll it back")
     public static final Duration PREWRITE_LOCK = Duration.ofSeconds(3);
 
+    /// The alarm NOSPACE comes earlier, but lets deletions and rollbacks pass. The locks of
+    /// deletions can stay for ever, so they must leave room for the rollbacks that remove them.
+    @Limit(of = "percentage of a member's heap for its state, for a prewrite of deletions", beyond = "it is refused")
+    public static final int PREWRITE_HEAP_PERCENT_MAX = 35;
+
+    /// Outcomes and the versions of deleted keys stay for some minutes.
+    @Limit(of = "percentage of a member's heap for its state, for the end of a transaction", beyond = "try later")
+    public static final int OUTCOME_HEAP_PERCENT_MAX = 40;
+
     /// By how much the times of two clusters may differ.
     static final long SKEW_MILLIS_MAX = 60_000;
 

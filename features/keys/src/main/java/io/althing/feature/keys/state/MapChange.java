@@ -42,7 +42,8 @@ public sealed interface MapChange {
 
     record EndMove(RangeMove move) implements MapChange {}
 
-    private static void checkName(String name) {
+    /// @throws IllegalArgumentException if no cluster can have this name
+    static void checkName(String name) {
         boolean isPlain =
                 name.chars().allMatch(c -> c < 128 && (Character.isLetterOrDigit(c) || "-_.".indexOf(c) >= 0));
         if (name.isEmpty() || name.length() > 64 || !isPlain) {

@@ -32,6 +32,7 @@ import io.althing.store.command.RangePageQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -127,6 +128,17 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
     @Override
     public boolean mayRead(Caller caller, KeyRange range) {
         return state.mayRead(caller, ReadPermission.of(range));
+    }
+
+    @Override
+    public void requireMemory(int heapPercentMax) {
+        if (member.store().memoryBytes() > Runtime.getRuntime().maxMemory() / 100 * heapPercentMax) {
+            throw Status.RESOURCE_EXHAUSTED
+                    .withDescription(
+                            "the member's memory is full, and the request had no effect: try again in some minutes,"
+                                    + " run 'ctl shards clean-up', or give the members more heap")
+                    .asRuntimeException();
+        }
     }
 
     @Override
