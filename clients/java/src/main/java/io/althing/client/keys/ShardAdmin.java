@@ -193,7 +193,8 @@ public final class ShardAdmin {
     }
 
     private void resolve(ClusterCalls cluster, OpenKeyTransaction open) {
-        if (map().getClustersList().stream().noneMatch(each -> each.getName().equals(open.getPrimaryCluster()))) {
+        if (router.reload().getClustersList().stream()
+                .noneMatch(each -> each.getName().equals(open.getPrimaryCluster()))) {
             // No cluster can decide it, so it would block its keys and their move for ever.
             cluster.call(ShardsGrpc.getFinishMethod(), ShardRouter.finish(open.getTransaction(), 0));
             return;

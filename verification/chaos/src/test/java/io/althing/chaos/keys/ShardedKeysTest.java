@@ -220,7 +220,7 @@ class ShardedKeysTest {
         Polling.await(
                 "the deadline",
                 Duration.ofMinutes(1),
-                () -> admin.transactions("home").getTimeMillis() > deadlineMillis);
+                () -> admin.contention("home").now().toEpochMilli() > deadlineMillis);
         admin.cleanUp();
         assertThat(get("blocked")).isEqualTo("none");
     }
