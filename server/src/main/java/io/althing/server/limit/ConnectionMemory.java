@@ -71,7 +71,7 @@ public final class ConnectionMemory {
     }
 
     /// Closing connections does not free what is abandoned, so only long requests give way to it.
-    void requireRoom(FlowControl connection) {
+    void requireMemory(FlowControl connection) {
         long bytes = abandoned.get();
         if (bytes > 0 && bytes + held.get() > bytesMax && connection.chargedBytes() > 0) {
             close(connection, "the long requests of closed connections still hold the memory");

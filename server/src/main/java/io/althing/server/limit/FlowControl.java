@@ -137,9 +137,9 @@ public final class FlowControl extends ChannelDuplexHandler {
         freed.thenRun(() -> channel.closeFuture().removeListener(abandon));
     }
 
-    /// Closes the connection if its long request has no room beside those of [#holdBeyondClose].
-    public void requireRoom() {
-        memory.requireRoom(this);
+    /// Closes the connection if its long request does not fit beside those of [#holdBeyondClose].
+    public void requireMemory() {
+        memory.requireMemory(this);
     }
 
     /// Counts responses that wait in front of the socket; a negative number means that they have left.

@@ -192,7 +192,7 @@ class FlowControlTest {
     private boolean receives(int bytes) {
         var client = new Client();
         FlowControl.of(client).hold(bytes);
-        FlowControl.of(client).requireRoom();
+        FlowControl.of(client).requireMemory();
         client.pass(0);
         boolean isOpen = client.isOpen();
         client.close();

@@ -135,7 +135,7 @@ class ConfigMigrationTest {
 
     /// The responses have the form of Nacos 2.5.1's.
     @Test
-    void filesMoveFromANamespaceThatNobodyHasCreated() throws IOException {
+    void filesMoveFromANamespaceThatNoOperatorHasCreated() throws IOException {
         String file = "{'tenant':'unlisted','group':'g','dataId':'a','content':'found','type':'text'}";
         var source = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         source.createContext("/", exchange -> {

@@ -89,7 +89,7 @@ final class NacosServer implements AutoCloseable {
     }
 
     /// Returns the ids of the namespaces that have files. Clients can publish in one that
-    /// nobody has created, which [#namespaces] lacks. Only a search with a pattern finds those.
+    /// no operator has created, which [#namespaces] lacks. Only a search with a pattern finds those.
     Set<String> namespacesOfFiles() throws IOException {
         var query = Map.of("search", "blur", "dataId", "", isFirstVersion ? "group" : "groupName", "");
         Set<String> ids = new TreeSet<>();

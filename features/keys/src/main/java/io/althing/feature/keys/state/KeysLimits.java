@@ -32,7 +32,7 @@ public final class KeysLimits {
     public static final Duration PREWRITE_LOCK = Duration.ofSeconds(3);
 
     /// The alarm NOSPACE comes earlier, but lets deletions and rollbacks pass. The locks of
-    /// deletions can stay for ever, so they must leave room for the rollbacks that remove them.
+    /// deletions can stay for ever, so they must leave memory for the rollbacks that remove them.
     @Limit(of = "percentage of a member's heap for its state, for a prewrite of deletions", beyond = "it is refused")
     public static final int PREWRITE_HEAP_PERCENT_MAX = 35;
 
