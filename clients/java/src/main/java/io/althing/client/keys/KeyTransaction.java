@@ -11,8 +11,6 @@ import io.althing.api.v1.VersionedKey;
 import io.althing.client.coordination.Grant;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.InvalidRequestException;
-import io.althing.client.error.NotHeldException;
-import io.althing.client.error.SessionLostException;
 import io.althing.client.kv.Bytes;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Keys;

@@ -1,6 +1,5 @@
 package io.althing.client.keys;
 
-import io.althing.client.error.AlthingException;
 import io.althing.client.rpc.RetryMode;
 import io.grpc.MethodDescriptor;
 import java.util.List;

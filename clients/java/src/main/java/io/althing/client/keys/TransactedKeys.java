@@ -3,7 +3,6 @@ package io.althing.client.keys;
 import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
-import io.althing.client.error.UnknownOutcomeException;
 
 /// The ordinary or the sharded keys, as transactions read and commit them.
 

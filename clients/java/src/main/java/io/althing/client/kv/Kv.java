@@ -1,6 +1,5 @@
 package io.althing.client.kv;
 
-import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;

@@ -11,7 +11,6 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.RangePageQuery;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
