@@ -24,7 +24,8 @@ func number(text string) int {
 }
 
 func main() {
-	client, err := clientv3.New(clientv3.Config{Endpoints: strings.Split(os.Args[1], ",")})
+	// The STM fails with "future revision" if its reads go to members that lag, so it gets one member.
+	client, err := clientv3.New(clientv3.Config{Endpoints: strings.Split(os.Args[1], ",")[:1]})
 	if err != nil {
 		log.Fatal(err)
 	}
