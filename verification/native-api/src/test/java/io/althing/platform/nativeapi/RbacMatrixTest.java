@@ -501,6 +501,7 @@ class RbacMatrixTest {
                         "Prewrite",
                         PrewriteRequest.newBuilder()
                                 .setTransaction(id)
+                                .setPrimaryCluster("k")
                                 .addWrites(write)
                                 .build(),
                         "CommitPrimary",
