@@ -14,7 +14,9 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.zookeeper.wire.OpCode;
 import io.althing.store.StoreSnapshot;
 import io.althing.store.encoding.KeyspaceId;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.Test;
 /// to it, who must read, change and learn nothing, and then as the victim, for whom it must work.
 /// The requests are in `access-matrix.txt`, which also describes their form.
 class AccessMatrixTest {
+    private static final int NACOS_TTL_SECONDS = 45;
     private static final Pattern MARKER = Pattern.compile("hidden[a-z]*");
     private static final Pattern ENCODED = Pattern.compile("[A-Za-z0-9+/_-]{8,}");
     private static final Pattern LINE = Pattern.compile("(?:\\((\\w+)(?: ([^)]+))?\\) )?(.*?)(?: => (\\w+)=(.*))?");
@@ -115,6 +118,9 @@ class AccessMatrixTest {
         String protocol = "";
         for (String line : lines()) {
             if (line.startsWith("[")) {
+                if (protocol.equals("nacos")) {
+                    endNacosRegistrations();
+                }
                 protocol = line.substring(1, line.length() - 1);
                 admitAllBut(protocol);
 
@@ -131,6 +137,15 @@ class AccessMatrixTest {
         }
 
         assertThat(faults.size()).as(String.join("\n", faults)).isZero();
+    }
+
+    /// The instances of a silent connection would expire later, during another client's request.
+    private void endNacosRegistrations() {
+        nacos.close();
+        Polling.await(
+                "the lease of Nacos' connection ends",
+                Duration.ofMinutes(2),
+                () -> cluster.store().leases().stream().noneMatch(lease -> lease.ttlSeconds() == NACOS_TTL_SECONDS));
     }
 
     private static List<String> lines() throws IOException {

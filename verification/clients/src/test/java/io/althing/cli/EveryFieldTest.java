@@ -178,6 +178,7 @@ class EveryFieldTest {
         trace(MessagingGrpc.getPublishMethod())
                 .unset("this is the first request of its client", "sequence")
                 .unset("the message is delivered at once", "deliver_at_millis")
+                .unset("only publishTo chooses a queue", "queue")
                 .write(sdk -> sdk.topic("mails").publish(message).await());
         var taken = root.topic("mails").take("sender", 1, Duration.ZERO).await().getFirst();
 
