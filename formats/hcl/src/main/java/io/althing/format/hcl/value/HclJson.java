@@ -165,7 +165,14 @@ public final class HclJson {
     public static Type decodeType(JsonElement json) {
         try {
             if (json.isJsonPrimitive()) {
-                return Type.Primitive.valueOf(json.getAsString().toUpperCase(Locale.ROOT));
+                // If the enum were initialised before its interface, the constants of Type would stay null.
+                return switch (json.getAsString()) {
+                    case "string" -> Type.STRING;
+                    case "number" -> Type.NUMBER;
+                    case "bool" -> Type.BOOL;
+                    case "dynamic" -> Type.DYNAMIC;
+                    default -> throw new IllegalArgumentException("no primitive type");
+                };
             }
             JsonElement argument = json.getAsJsonArray().get(1);
             return switch (json.getAsJsonArray().get(0).getAsString()) {
