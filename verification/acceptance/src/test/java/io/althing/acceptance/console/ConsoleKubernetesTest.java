@@ -23,6 +23,17 @@ class ConsoleKubernetesTest {
     private static final String READY =
             "{apiVersion: v1, kind: Pod, status: {phase: Running, conditions: [{type: Ready, status: 'True'}]}}";
 
+    /// A write of the controller can move the oldest row to the next page at any time, so one script finds
+    /// the row and clicks it.
+    private static final String RESTORE_OLDEST = """
+            () => {
+              const history = document.querySelector('[data-test=history]');
+              history.querySelector(':scope > button')?.click();
+              const oldest = [...history.querySelectorAll('tr')].find((row) => row.innerText.includes('created'));
+              oldest?.cells[4].querySelector('button').click();
+              return Boolean(oldest);
+            }""";
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -67,13 +78,7 @@ class ConsoleKubernetesTest {
             ConsoleBrowser.picture(page, "kubernetes-rollout");
 
             expect(page.locator("[data-test=rollout]")).containsText("Up to date1");
-            Locator oldest = page.locator("[data-test=history] tr:has-text('created') button:text('Restore')");
-            page.waitForCondition(() -> {
-                // Whether the history has a second page depends on how often the controller has written.
-                page.evaluate("document.querySelector('[data-test=history] > button')?.click()");
-                return oldest.isVisible();
-            });
-            oldest.click();
+            page.waitForCondition(() -> (boolean) page.evaluate(RESTORE_OLDEST));
             page.locator("dialog button[type=submit]").click();
             expect(page.locator(".replica-set").first()).containsText("web:1 · 3 of 3 ready");
             expect(page.locator("[data-test=rollout]")).containsText("complete");
