@@ -77,6 +77,9 @@ public final class RangeReader {
     /// Reads the next page of a range whose revision was checked: in key order, as much as fits.
     /// Counts only if that is cheap.
     public static CommandResult.Range page(Source source, RangePageQuery piece, MemoryBudget memoryBudget) {
+        if (!piece.keysOnly() && isUnchangedKey(source, piece)) {
+            return readSingle(source, source.keys(), RangeQuery.of(piece.range()), memoryBudget);
+        }
         var keys = keys(source, piece.range(), piece.revision(), memoryBudget);
         var taken = new PageCollector(piece, memoryBudget);
         if (keys == null) {
@@ -87,6 +90,13 @@ public final class RangeReader {
         var pairs = piece.keysOnly() ? taken.pairs : source.withValues(taken.pairs, memoryBudget.alreadyReserved());
         long count = keys == null ? RangePageQuery.NOT_COUNTED : IndexRanges.count(keys, piece.range());
         return new CommandResult.Range(source.revision(), pairs, count, taken.hasMore);
+    }
+
+    /// A transaction reads single keys at its snapshot. Most have not changed since, and need no history.
+    private static boolean isUnchangedKey(Source source, RangePageQuery piece) {
+        return piece.range().isSingle()
+                && source.keys().get(piece.range().from().array()) instanceof KeyEntry entry
+                && (piece.revision() <= 0 || entry.modRevision <= piece.revision());
     }
 
     private static @Nullable Tree<KeyEntry> keys(
