@@ -297,7 +297,7 @@ final class TaskQueue implements Route {
         }
     }
 
-    /// Orders the nodes that could run the tasks: the one with their data, the caller's, then by load.
+    /// Orders the nodes that could run the tasks: the caller's, the one with their data, then by load.
     private void updateNodes() {
         ControlView view = core.directory.view();
         if (view.revision() == nodesRevision) {
@@ -314,9 +314,9 @@ final class TaskQueue implements Route {
                         .count();
                 rank.put(
                         node.address(),
-                        node.address().equals(preferredNode)
+                        node.address().equals(core.nodeAddress())
                                 ? -2
-                                : node.address().equals(core.nodeAddress()) ? -1 : actors);
+                                : node.address().equals(preferredNode) ? -1 : actors);
             }
         }
         nodes = new ArrayList<>(rank.keySet());
