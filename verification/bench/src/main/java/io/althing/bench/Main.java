@@ -49,8 +49,11 @@ import org.jspecify.annotations.Nullable;
 public final class Main {
     private static final int MISUSED = 2;
     private static final int ANSWER_SECONDS = 5;
-    private static final Duration LOCKS_WARM_UP = Duration.ofSeconds(20);
-    private static final Duration LOCKS_MEASURED = Duration.ofSeconds(8);
+
+    /// Three members on two cores need this long to compile their code.
+    private static final Duration WARM_UP = Duration.ofSeconds(90);
+
+    private static final Duration MEASURED = Duration.ofSeconds(8);
 
     /// A strong reference: a logger that is garbage collected loses its level.
     private static final Logger LOGS = Logger.getLogger("");
@@ -125,10 +128,10 @@ public final class Main {
         Path folder = Files.createTempDirectory("althing-bench");
         try {
             if (flag.equals("--transact")) {
-                new KeyTransactionComparison(folder, peerSources(), LOCKS_WARM_UP, LOCKS_MEASURED, System.out::println)
+                new KeyTransactionComparison(folder, peerSources(), WARM_UP, MEASURED, System.out::println)
                         .run(program());
             } else if (flag.equals("--locks")) {
-                new LockComparison(folder, LOCKS_WARM_UP, LOCKS_MEASURED, System.out::println)
+                new LockComparison(folder, WARM_UP, MEASURED, System.out::println)
                         .run(Path.of(System.getProperty("althing.program", "server/target/althing")));
             } else {
                 // The members of this comparison run in this process.

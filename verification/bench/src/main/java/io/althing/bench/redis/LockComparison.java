@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 
 /// `./althing bench --locks`: the same two measurements with the locks of each system that is
 /// installed.
+///
+/// @param warmUp for servers in a JVM; the others warm up for as long as they are measured
 public record LockComparison(Path folder, Duration warmUp, Duration measured, Consumer<String> out) {
     private static final int MEMBERS = 3;
     private static final String[] SYNCED = {"--appendonly", "yes", "--appendfsync", "always"};
@@ -62,12 +64,12 @@ public record LockComparison(Path folder, Duration warmUp, Duration measured, Co
             return;
         }
         try (var database = DatabaseServer.start(DatabaseKind.MARIADB)) {
-            measure("unique key in one MariaDB, synced", _ -> new PeerLocks.UniqueKey(database.url()));
+            measure("unique key in one MariaDB, synced", measured, _ -> new PeerLocks.UniqueKey(database.url()));
         }
     }
 
-    private void measure(String system, LockFigures.Connector connector) throws Exception {
-        out.accept(LockFigures.measure(connector, warmUp, measured).row(system));
+    private void measure(String system, Duration warming, LockFigures.Connector connector) throws Exception {
+        out.accept(LockFigures.measure(connector, warming, measured).row(system));
     }
 
     /// Clients of Sentinels use the leader.
@@ -85,7 +87,7 @@ public record LockComparison(Path folder, Duration warmUp, Duration measured, Co
                 var sentinel = new RespClient(ports.getFirst())) {
             int leader = Integer.parseInt(
                     sentinel.run("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster").replaceAll(".*\\$(\\d+)]", "$1"));
-            measure("Althing with Redis' protocol, three members", _ -> new RespLocks(List.of(leader)));
+            measure("Althing with Redis' protocol, three members", warmUp, _ -> new RespLocks(List.of(leader)));
         }
     }
 
@@ -97,6 +99,7 @@ public record LockComparison(Path folder, Duration warmUp, Duration measured, Co
             }
             measure(
                     system,
+                    measured,
                     _ -> new RespLocks(servers.stream().map(ValkeyProcess::port).toList()));
         } finally {
             servers.forEach(ValkeyProcess::close);
@@ -110,7 +113,8 @@ public record LockComparison(Path folder, Duration warmUp, Duration measured, Co
             return;
         }
         try (var cluster = peer.start(Files.createDirectories(folder.resolve(peer.name())), MEMBERS)) {
-            measure(system, number -> connect.apply(cluster.endpoints().get(number % MEMBERS)));
+            Duration warming = peer instanceof ZooKeeperSystem ? warmUp : measured;
+            measure(system, warming, number -> connect.apply(cluster.endpoints().get(number % MEMBERS)));
         }
     }
 }

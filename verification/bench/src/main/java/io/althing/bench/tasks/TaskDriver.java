@@ -19,6 +19,9 @@ public final class TaskDriver {
     private static final int BATCH = 1_000;
     private static final int MIB = 1 << 20;
 
+    /// They fit into shared memory together. The method that frees an object differs between Ray's releases.
+    private static final int OBJECTS = 300;
+
     private int calls;
 
     public static int echo(int value) {
@@ -41,7 +44,7 @@ public final class TaskDriver {
             measure("task", nanos, () -> Ray.task(TaskDriver::echo, 1).remote());
             ActorHandle<TaskDriver> actor = Ray.actor(TaskDriver::new).remote();
             measure("actor call", nanos, () -> actor.task(TaskDriver::increment).remote());
-            objects(nanos);
+            objects();
         }
         Ray.shutdown();
     }
@@ -61,11 +64,11 @@ public final class TaskDriver {
         print(what + ", 99th percentile, us", micros(single, 0.99));
     }
 
-    private static void objects(long nanos) {
+    private static void objects() {
         byte[] value = new byte[MIB];
         List<Long> puts = new ArrayList<>();
         List<Long> gets = new ArrayList<>();
-        durations(nanos / 2, () -> {
+        for (int i = 0; i < OBJECTS; i++) {
             long begun = System.nanoTime();
             ObjectRef<byte[]> object = Ray.put(value);
             long stored = System.nanoTime();
@@ -74,8 +77,7 @@ public final class TaskDriver {
             }
             gets.add(System.nanoTime() - stored);
             puts.add(stored - begun);
-            Ray.internal().free(List.of(object), false);
-        });
+        }
         print("put of 1 MiB, median, us", micros(puts.subList(puts.size() / 2, puts.size()), 0.5));
         print("get of 1 MiB, median, us", micros(gets.subList(gets.size() / 2, gets.size()), 0.5));
     }

@@ -60,7 +60,7 @@ public record KeyTransactionComparison(
                 admin.move(Bytes.of("1"), Bytes.EMPTY, "second", _ -> {});
                 row(
                         "sharded keys, two clusters",
-                        warmUp,
+                        warmUp.dividedBy(3),
                         body -> althing.shards().transact(PATIENT, body));
             }
         }

@@ -52,6 +52,9 @@ public final class RayHead implements AutoCloseable {
                         "--disable-usage-stats",
                         "--node-ip-address=127.0.0.1",
                         "--port=" + port,
+                        // By default Ray reserves 10002 to 19999 for workers, and refuses such a port for itself.
+                        "--min-worker-port=0",
+                        "--max-worker-port=0",
                         "--num-cpus=" + cpus,
                         "--object-store-memory=" + (1 << 30),
                         "--temp-dir=" + folder.resolve("ray")))
