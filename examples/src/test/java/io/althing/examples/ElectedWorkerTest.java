@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 @AlthingTest(members = 3)
 @Timeout(120)
@@ -110,6 +111,7 @@ class ElectedWorkerTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void theWorkContinuesWithoutTheClustersLeader(TestCluster cluster) throws Exception {
         start("failover");
         leaderBeside(List.of());

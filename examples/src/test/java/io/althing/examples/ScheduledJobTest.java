@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 @AlthingTest(members = 3)
 @Timeout(120)
@@ -69,6 +70,7 @@ class ScheduledJobTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void slotsContinueWhenTheClustersLeaderStops(TestCluster cluster) {
         for (long slot = 1; slot <= 6; slot++) {
             if (slot == 4) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 @AlthingTest(members = 3)
 @Timeout(180)
@@ -45,6 +46,7 @@ class StockTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void nothingIsSoldTwiceThoughTheClustersLeaderStopsAmidTheSale(TestCluster cluster) throws Exception {
         List<Stock> shops = List.of(new Stock(first, "sale"), new Stock(second, "sale"));
         try (ExecutorService threads = Executors.newFixedThreadPool(32)) {

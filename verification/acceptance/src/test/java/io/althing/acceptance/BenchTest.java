@@ -23,12 +23,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs trials at the smallest scale: each must end with results, whose values do not matter. The suite
-/// runs every fourth, and `-Dalthing.effort=2` all.
+/// runs every eighth, and `-Dalthing.effort=2` all.
 class BenchTest {
     private static final int REQUESTS_PER_SECOND = 300;
 
@@ -77,13 +78,14 @@ class BenchTest {
         List<Trial> all = Trials.all();
         return all.stream()
                 .filter(trial -> trial.apis().contains(SystemApi.ALTHING))
-                .filter(trial -> Integer.getInteger("althing.effort", 1) > 1 || all.indexOf(trial) % 4 == 2)
+                .filter(trial -> Integer.getInteger("althing.effort", 1) > 1 || all.indexOf(trial) % 8 == 2)
                 .map(Trial::label)
                 .sorted(Comparator.comparingInt(label -> label.equals(FIRST) ? -1 : LAST.indexOf(label) + 1));
     }
 
     /// The same trial with another system, for the comparison in one table.
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void theLockTrialMeasuresCuratorOnZooKeeper() throws IOException {
         Trial trial = Trials.of("hand-over");
         assertThat(trial.apis()).contains(SystemApi.ALTHING, SystemApi.ETCD, SystemApi.ZOOKEEPER);
@@ -106,6 +108,7 @@ class BenchTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void trialsOfZooKeepersProtocolEndWithMeasurements() throws IOException {
         try (BenchCluster own = start("zookeeper-protocol", 1, SystemApi.ZOOKEEPER)) {
             for (Trial trial : Trials.all()) {

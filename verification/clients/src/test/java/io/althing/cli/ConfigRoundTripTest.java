@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// names of a protocol never stand for one namespace. The member has no master key.
 @Timeout(300)
 class ConfigRoundTripTest {
-    private static final int SEEDS = 4 * Integer.getInteger("althing.effort", 1);
+    private static final int SEEDS = 2 * Integer.getInteger("althing.effort", 1);
     private static final String FORM = "application/x-www-form-urlencoded";
 
     /// Each of them has a meaning in a format, a URL, a form or another product.

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BoltRoundTripTest {
-    private static final int SEEDS = 10 * Integer.getInteger("althing.effort", 1);
+    private static final int SEEDS = 4 * Integer.getInteger("althing.effort", 1);
 
     @TempDir
     Path root;

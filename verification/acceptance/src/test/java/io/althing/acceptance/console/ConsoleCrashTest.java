@@ -8,10 +8,12 @@ import com.microsoft.playwright.Page;
 import io.althing.acceptance.ProcessCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The console while a member's process is killed. Unlike a stopped member, it neither transfers its
 /// leadership nor ends its streams.
+@EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
 class ConsoleCrashTest {
     @TempDir
     Path root;

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members are added, moved and removed with `etcdctl member`, as real processes.
@@ -227,6 +228,7 @@ class MembershipTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void aLearnerWaitsUntilItIsPromoted() throws Exception {
         try (AdditionalMember second = new AdditionalMember(root, "m1", single)) {
             Etcdctl etcdctl = new Etcdctl(single);

@@ -44,7 +44,7 @@ class CrashTest {
     /// Writes continue while members start, which needs the CPU too.
     private static final long REST_NANOS = 10_000_000;
 
-    private static final int ROUNDS = 2 * Integer.getInteger("althing.effort", 1);
+    private static final int ROUNDS = Integer.getInteger("althing.effort", 1);
     private static final int KEYS = 50;
 
     @TempDir

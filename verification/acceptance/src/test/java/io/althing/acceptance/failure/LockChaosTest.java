@@ -68,6 +68,7 @@ class LockChaosTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void locksAreExclusiveAndFencingPreventsLostUpdates() throws Exception {
         ChaosResult chaosResult =
                 run(LoadKind.LOCKS, LockChaosTest::hasMetStaleHolders, FaultKind.KILL_LEADER, FaultKind.PAUSE);

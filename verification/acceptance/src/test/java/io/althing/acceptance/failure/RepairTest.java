@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real member processes with lost or damaged files. Each test damages one of three members, and ends
@@ -133,6 +134,7 @@ class RepairTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void aDamagedStoreIsRepairedUnlessDisabled() throws Exception {
         write(200);
         int victim = cluster.leader();

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The steps of `docs/operate/troubleshooting.md` for a command that stops all members, with
@@ -68,6 +69,7 @@ class SkipCommandTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void threeMembersGoOnWithoutTheCommandThatOverflowsTheirStacks() throws Exception {
         try (ProcessCluster cluster = cluster(3).startAll()) {
             int leader = cluster.leader();

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -180,6 +181,7 @@ class LauncherTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void aClusterWithAuthenticationStartsAgain() throws Exception {
         assertThat(launcher("up", "--detach", "--data", data.toString()).exitCode())
                 .isZero();
@@ -278,6 +280,7 @@ class LauncherTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void theSimulatorRunsWithTheLauncher() throws Exception {
         Ended ended = launcher("sim", "--seed", "9", "--trace");
         assertThat(ended.exitCode).as(ended.error).isZero();

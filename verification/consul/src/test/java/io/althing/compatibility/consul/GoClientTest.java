@@ -44,12 +44,16 @@ class GoClientTest {
 
     @BeforeAll
     static void createProgram() throws IOException {
+        assumeTrue(
+                !IS_SHORT || Integer.getInteger("althing.effort", 1) > 1, "Go builds slowly: give -Dalthing.effort=2");
         consul = new ConsulProgram(programs);
     }
 
     @AfterAll
     static void closeProgram() throws IOException {
-        consul.close();
+        if (consul != null) {
+            consul.close();
+        }
     }
 
     @TestFactory

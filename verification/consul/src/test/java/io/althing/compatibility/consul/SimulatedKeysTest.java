@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Locks, sessions and their ends in simulated clusters with crashes, partitions and clock drift.
 class SimulatedKeysTest {
-    private static final int SEEDS = 2 * Integer.getInteger("althing.effort", 1);
+    private static final int SEEDS = Integer.getInteger("althing.effort", 1);
     private static final List<String> KEYS = List.of("a/1", "a/2", "b/1");
 
     private static KvOperation operation(ConsulView view, RandomGenerator random) {

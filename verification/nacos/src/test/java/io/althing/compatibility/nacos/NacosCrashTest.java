@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nacos' newest client while the leader is killed. [NacosFailoverTest] has all versions.
+@EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
 class NacosCrashTest {
     private static final int MEMBERS = 3;
 

@@ -40,6 +40,7 @@ record ClientPrograms(Path folder, List<String> sentinels) {
 
     /// Builds from the module cache only.
     Callable<?> redsync() throws IOException {
+        assumeTrue(Integer.getInteger("althing.effort", 1) > 1, "Go builds slowly: give -Dalthing.effort=2");
         Files.writeString(folder.resolve("go.mod"), GO_MODULE);
         var build = new ProcessBuilder(
                         ForeignPrograms.find("go").toString(), "build", "-o", "locks", copy("redsync_locks.go"))

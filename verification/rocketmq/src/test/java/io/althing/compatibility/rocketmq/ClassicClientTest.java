@@ -290,6 +290,7 @@ class ClassicClientTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+", disabledReason = SLOW)
     void theClientForGoSendsAndConsumes(@TempDir Path home) throws Exception {
         checkOrders("go", home, ForeignPrograms.find("rocketmq-classic-orders").toString());
     }

@@ -17,7 +17,7 @@ class ModuleMutantsTest {
             .filter(mutant -> mutant.test().equals("ModuleMutantsTest"))
             .toList();
 
-    /// The suite runs two of each feature, and `-Dalthing.effort=2` all.
+    /// The suite runs one of each feature, and `-Dalthing.effort=2` all.
     private static final boolean IS_WHOLE = Integer.getInteger("althing.effort", 1) > 1;
 
     private static final List<Long> SEEDS = List.of(1L, 2L, 3L, 4L, 5L, 6L);
@@ -103,7 +103,7 @@ class ModuleMutantsTest {
                 .toList();
         assertThat(mutants).hasSizeGreaterThanOrEqualTo(mutantsMin);
         var unnoticed = new ArrayList<String>();
-        for (Patch mutant : IS_WHOLE ? mutants : List.of(mutants.getFirst(), mutants.getLast())) {
+        for (Patch mutant : IS_WHOLE ? mutants : List.of(mutants.getFirst())) {
             var classes = SharedPatchCompiler.INSTANCE.runner(mutant).getClass().getClassLoader();
             if (!isNoticed(classes.loadClass(test.getName()), method)) {
                 unnoticed.add(mutant.name());

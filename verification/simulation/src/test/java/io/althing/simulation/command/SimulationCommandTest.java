@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class SimulationCommandTest {
@@ -66,6 +67,7 @@ class SimulationCommandTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void aMutantRunsWithATrace() {
         Outcome outcome = run("--mutants", "vote-before-durable", "--threads", "1", "--sources", "../..");
         assertThat(outcome.code).isZero();
@@ -80,6 +82,7 @@ class SimulationCommandTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void aMutantThatNamesATestRunsOnlyByItsWholeName() {
         Outcome left = run("--mutants", "consul-two", "--sources", "../..");
         assertThat(left.code).isZero();

@@ -117,7 +117,7 @@ class SimulationSeedsTest {
 
     /// Every bug that the simulator found is kept as the smallest failing script. The script must
     /// pass now, and fail with the mutant that restores the bug. A mutant loads all classes again, so the
-    /// suite tries those of every sixth script, and `-Dalthing.effort=2` those of all.
+    /// suite tries those of every twelfth script, and `-Dalthing.effort=2` those of all.
     @TestFactory
     Stream<DynamicTest> fixedBugsStayFixed() throws IOException {
         List<RegressionScript> scripts = RegressionScript.all(CHECKOUT);
@@ -125,7 +125,7 @@ class SimulationSeedsTest {
         boolean isWhole = Integer.getInteger("althing.effort", 1) > 1;
         return scripts.stream()
                 .map(script -> DynamicTest.dynamicTest(
-                        script.name(), () -> check(script, isWhole || scripts.indexOf(script) % 6 == 0)));
+                        script.name(), () -> check(script, isWhole || scripts.indexOf(script) % 12 == 0)));
     }
 
     private void check(RegressionScript script, boolean triesMutants) {

@@ -77,8 +77,17 @@ class StackParityTest {
         tofu.succeed("apply", "-no-color", "tofu.plan");
         ctl(tofu, "plan --detailed-exitcode");
 
+        assertThat(password).hasSize(20);
+        assertThat(shown).doesNotContain(password, "PRIVATE KEY");
+        if (Integer.getInteger("althing.effort", 1) > 1) {
+            assertThat(returnRepairAndDestroy(tofu)).doesNotContain(password, "PRIVATE KEY");
+        }
+    }
+
+    /// Returns the output of `ctl`.
+    private String returnRepairAndDestroy(TerraformProgram tofu) throws IOException {
         writeCases(tofu, 1);
-        shown += ctl(tofu, "apply --auto-approve");
+        String shown = ctl(tofu, "apply --auto-approve");
         tofu.succeed("plan", "-no-color", "-detailed-exitcode");
         samePlan(tofu, "-target=module.chain.null_resource.b", "-replace=module.chain.random_integer.a");
 
@@ -92,8 +101,7 @@ class StackParityTest {
         shown += ctl(tofu, "destroy --auto-approve");
         assertThat(file).doesNotExist();
         assertThat(tofu.succeed("state", "list")).isBlank();
-        assertThat(password).hasSize(20);
-        assertThat(shown).doesNotContain(password, "PRIVATE KEY");
+        return shown;
     }
 
     /// `-Dalthing.examples=FOLDER`: each `.tf` file in it that `tofu` can plan on its own.

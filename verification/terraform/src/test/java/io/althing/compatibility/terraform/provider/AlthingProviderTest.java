@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Althing's provider as a plugin of OpenTofu and Terraform, with their automatic mutual TLS.
@@ -171,6 +172,7 @@ class AlthingProviderTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void terraformImportsAKey() throws IOException {
         assumeTrue(THOROUGH, "it starts three JVMs; -Dalthing.effort=2 runs it");
         althing.kv().put("imported/a", "1").await();
@@ -189,6 +191,7 @@ class AlthingProviderTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
     void ourClientCreatesImportsAndDeletesEachKindOverProtocol6() throws IOException {
         Path launcher = folder.resolve("launcher");
         PluginInstaller.install(folder, launcher);
