@@ -13,6 +13,7 @@
 
   <properties>
     <tests.forks>2</tests.forks>
+    <tests.read>docs/move-from/zookeeper.md</tests.read>
     <!-- The list of tests in src/test/suites: `short`, or `all`. -->
     <zookeeper.tests>short</zookeeper.tests>
   </properties>

@@ -1,5 +1,6 @@
 package io.althing.node.metrics;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Elections as observed by this member.
@@ -13,4 +14,10 @@ public final class ElectionMetrics {
 
     /// The time from losing the leader until a leader is known again.
     public final Histogram leaderless = Histogram.doubling(0.01, 14);
+
+    /// Those of these times that ended with this member as the leader.
+    public final Histogram leaderlessUntilWon = Histogram.doubling(0.01, 14);
+
+    /// When this member last became the leader, on its monotonic clock.
+    public final AtomicLong wonNanos = new AtomicLong();
 }

@@ -72,6 +72,10 @@ final class ElectionLogger {
             }
             case LEADER -> {
                 electionMetrics.won.increment();
+                electionMetrics.wonNanos.set(nowNanos);
+                if (!isLeaderKnown) {
+                    electionMetrics.leaderlessUntilWon.observe(nowNanos - leaderlessSinceNanos);
+                }
                 onLeaderKnown(nowNanos);
                 write(
                         "elected",

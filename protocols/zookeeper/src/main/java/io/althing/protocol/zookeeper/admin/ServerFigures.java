@@ -7,10 +7,12 @@ import io.althing.node.Member;
 import io.althing.node.metrics.Histogram;
 import io.althing.protocol.zookeeper.connection.ConnectionEnvironment;
 import io.althing.protocol.zookeeper.connection.ConnectionState;
+import io.althing.protocol.zookeeper.watch.WatchNotification;
 import io.althing.raft.RaftRole;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -23,7 +25,13 @@ final class ServerFigures {
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     private static final Map<String, Double> QUANTILES =
-            new TreeMap<>(Map.of("min", 0.0, "p50", 0.5, "p95", 0.95, "p99", 0.99, "p999", 0.999, "max", 1.0));
+            new TreeMap<>(Map.of("p50", 0.5, "p95", 0.95, "p99", 0.99, "p999", 0.999));
+
+    private static final Map<String, Integer> EVENTS = new TreeMap<>(Map.of(
+            "node_created_watch_count", WatchNotification.NODE_CREATED,
+            "node_deleted_watch_count", WatchNotification.NODE_DELETED,
+            "node_changed_watch_count", WatchNotification.NODE_DATA_CHANGED,
+            "node_children_watch_count", WatchNotification.NODE_CHILDREN_CHANGED));
 
     private ServerFigures() {}
 
@@ -79,6 +87,7 @@ final class ServerFigures {
         figures.put("watch_count", environment.watches().count());
         figures.put("ephemerals_count", ephemerals);
         figures.put("global_sessions", sessions.size());
+        figures.put("local_sessions", environment.connections().localSessions());
         figures.put("uptime", ManagementFactory.getRuntimeMXBean().getUptime());
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             figures.put("open_file_descriptor_count", system.getOpenFileDescriptorCount());
@@ -94,8 +103,12 @@ final class ServerFigures {
             figures.put("learners", environment.followers().alive());
             figures.put("synced_followers", environment.followers().caughtUpVoters());
             figures.put("synced_observers", environment.followers().caughtUpLearners());
+            figures.put(
+                    "leader_uptime",
+                    (System.nanoTime() - member.metrics().elections.wonNanos.get()) / 1_000_000);
         }
         addWork(environment, figures);
+        addSummaries(environment, figures);
         return figures;
     }
 
@@ -120,6 +133,7 @@ final class ServerFigures {
         }
         environment.traffic().put(figures);
         figures.put("commit_count", metrics.apply.values().count());
+        figures.put("stale_sessions_expired", metrics.leasesExpired.sum());
         figures.put("looking_count", metrics.elections.leaderless.values().count());
         figures.put(
                 "snap_count",
@@ -131,23 +145,47 @@ final class ServerFigures {
         figures.put(
                 "fsync_threshold_exceed_count",
                 syncs.count() - syncs.cumulative()[-Arrays.binarySearch(syncs.bounds(), 1.0) - 1]);
-        addSummary("fsynctime", metrics.journalSync, figures);
-        addSummary("readlatency", environment.traffic().readLatency, figures);
-        addSummary("updatelatency", environment.traffic().updateLatency, figures);
-        addSummary("election_time", metrics.elections.leaderless, figures);
-        addSummary("quorum_ack_latency", metrics.writeLatencyMetrics.committed, figures);
-        addSummary("local_write_committed_time_ms", metrics.writeLatencyMetrics.applied, figures);
-        addSummary("write_final_proc_time_ms", metrics.apply, figures);
     }
 
-    /// In milliseconds. All but the count, the sum and the average are estimated from buckets.
-    private static void addSummary(String name, Histogram histogram, Map<String, Object> figures) {
+    private static void addSummaries(ConnectionEnvironment environment, Map<String, Object> figures) {
+        var metrics = environment.member().metrics();
+        addSummary("fsynctime", metrics.journalSync.values(), figures);
+        addSummary("election_time", metrics.elections.leaderless.values(), figures);
+        addSummary("unavailable_time", metrics.elections.leaderless.values(), figures);
+        addSummary("leader_unavailable_time", metrics.elections.leaderlessUntilWon.values(), figures);
+        addWithQuantiles("readlatency", environment.traffic().readLatency, figures);
+        addWithQuantiles("updatelatency", environment.traffic().updateLatency, figures);
+        addWithQuantiles("quorum_ack_latency", metrics.writeLatencyMetrics.committed, figures);
+        addWithQuantiles("local_write_committed_time_ms", metrics.writeLatencyMetrics.applied, figures);
+        addWithQuantiles("write_final_proc_time_ms", metrics.apply, figures);
+        EVENTS.forEach((name, type) -> addSummary(name, environment.watches().fired(type), figures));
+    }
+
+    private static void addWithQuantiles(String name, Histogram histogram, Map<String, Object> figures) {
         Histogram.Values values = histogram.values();
+        addSummary(name, values, figures);
+        QUANTILES.forEach((prefix, quantile) -> figures.put(prefix + "_" + name, millis(values.quantile(quantile))));
+    }
+
+    /// In milliseconds. The least and the greatest value are estimated from buckets.
+    private static void addSummary(String name, Histogram.Values values, Map<String, Object> figures) {
         figures.put("avg_" + name, values.count() == 0 ? 0.0 : Math.round(values.sum() * 1e6 / values.count()) / 1e3);
+        figures.put("min_" + name, millis(values.quantile(0)));
+        figures.put("max_" + name, millis(values.quantile(1)));
         figures.put("cnt_" + name, values.count());
-        figures.put("sum_" + name, Math.round(values.sum() * 1e3));
-        // NaN is rounded to 0.
-        QUANTILES.forEach(
-                (prefix, quantile) -> figures.put(prefix + "_" + name, Math.round(values.quantile(quantile) * 1e3)));
+        figures.put("sum_" + name, millis(values.sum()));
+    }
+
+    private static void addSummary(String name, LongSummaryStatistics values, Map<String, Object> figures) {
+        figures.put("avg_" + name, Math.round(values.getAverage() * 1e3) / 1e3);
+        figures.put("min_" + name, values.getCount() == 0 ? 0 : values.getMin());
+        figures.put("max_" + name, values.getCount() == 0 ? 0 : values.getMax());
+        figures.put("cnt_" + name, values.getCount());
+        figures.put("sum_" + name, values.getSum());
+    }
+
+    /// Returns 0 for NaN.
+    private static long millis(double seconds) {
+        return Math.round(seconds * 1e3);
     }
 }

@@ -42,6 +42,7 @@ final class ClientSession {
     private boolean acceptsReadOnly;
 
     private boolean isReadOnly;
+    private boolean isLocal;
     private long timeoutNanos;
     private long heardNanos;
 
@@ -84,12 +85,19 @@ final class ClientSession {
         ZooKeeperRequest command = new ZooKeeperRequest.AttachSession(request.session(), Bytes.wrap(password), client);
         if (request.session() == 0) {
             if (LeaseRules.isFull(environment.member())) {
+                environment.traffic().count(TrafficCounts.Event.CONNECTION_REJECTED, 1);
                 connection.close();
                 return;
             }
             password = newPassword();
             var timeout = environment.options().sessionTimeout(request.timeoutMillis());
             command = new ZooKeeperRequest.CreateSession(timeout, Bytes.wrap(password), client);
+        } else {
+            var status = environment.member().status();
+            environment.traffic().count(TrafficCounts.Event.CONNECTION_REVALIDATE_COUNT, 1);
+            environment
+                    .traffic()
+                    .count(TrafficCounts.Event.REVALIDATE_COUNT, status.leaderId() == status.memberId() ? 0 : 1);
         }
         byte[] known = password;
         submit(command, response -> connected(request, known, response));
@@ -107,6 +115,7 @@ final class ClientSession {
         long id = request.session();
         byte[] password = request.password();
         if (id == 0) {
+            isLocal = true;
             id = environment.member().randomId();
             password = newPassword();
         } else if (!environment.tree().latest().tree().hasSession(id, Bytes.wrap(password))) {
@@ -164,6 +173,11 @@ final class ClientSession {
     /// Whether this connection serves only reads, because the cluster had no majority when it began.
     boolean isReadOnly() {
         return isReadOnly;
+    }
+
+    /// Whether the session exists only on this connection.
+    boolean isLocal() {
+        return isLocal;
     }
 
     /// 0 before the session exists.

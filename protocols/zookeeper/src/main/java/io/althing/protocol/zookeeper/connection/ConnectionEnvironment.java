@@ -36,7 +36,8 @@ public record ConnectionEnvironment(
         var eventLoop = new ClientEventLoop();
         var encoder = new ResponseEncoder();
         var watches = new WatchTable(eventLoop, encoder);
-        var connections = new ConnectionRegistry(member, eventLoop);
+        var traffic = new TrafficCounts();
+        var connections = new ConnectionRegistry(member, eventLoop, traffic);
         return new ConnectionEnvironment(
                 member,
                 context.authentication("zookeeper"),
@@ -52,7 +53,7 @@ public record ConnectionEnvironment(
                 new FollowerCounts(member),
                 new WrongDigests(),
                 new RequestCounts(),
-                new TrafficCounts());
+                traffic);
     }
 
     /// Adds the handler of a new connection, on its event loop.

@@ -29,12 +29,14 @@ public final class ConnectionRegistry implements AutoCloseable {
 
     private final Member member;
     private final ClientEventLoop eventLoop;
+    private final TrafficCounts traffic;
     private final Map<Long, SessionConnection> bySession = new HashMap<>();
     private volatile @Nullable ScheduledFuture<?> checks;
 
-    ConnectionRegistry(Member member, ClientEventLoop eventLoop) {
+    ConnectionRegistry(Member member, ClientEventLoop eventLoop, TrafficCounts traffic) {
         this.member = member;
         this.eventLoop = eventLoop;
+        this.traffic = traffic;
     }
 
     void start(EventExecutor timers, Duration sessionTimeoutMin) {
@@ -72,6 +74,7 @@ public final class ConnectionRegistry implements AutoCloseable {
                 return;
             }
             held -= connection.heldBytes();
+            traffic.count(TrafficCounts.Event.LARGE_REQUESTS_REJECTED, 1);
             connection.abort();
         }
     }
@@ -115,6 +118,13 @@ public final class ConnectionRegistry implements AutoCloseable {
 
     public List<ConnectionState> states() {
         return bySession.values().stream().map(SessionConnection::state).toList();
+    }
+
+    /// Sessions that began without a majority, and that no other member knows.
+    public long localSessions() {
+        return bySession.values().stream()
+                .filter(each -> each.session().isLocal())
+                .count();
     }
 
     void closeAll() {

@@ -58,6 +58,7 @@ final class RequestThrottle {
         }
         if (!isWaiting) {
             isWaiting = true;
+            environment.traffic().count(TrafficCounts.Event.REQUEST_THROTTLE_WAIT_COUNT, 1);
             channel.eventLoop().schedule(() -> waited(resume), pauseNanos, TimeUnit.NANOSECONDS);
         }
         return false;
@@ -78,6 +79,7 @@ final class RequestThrottle {
             return true;
         } catch (StatusRuntimeException e) {
             logRefusal(e);
+            environment.traffic().count(TrafficCounts.Event.CONNECTION_REJECTED, connection.isOpen() ? 1 : 0);
             connection.close();
             return false;
         }

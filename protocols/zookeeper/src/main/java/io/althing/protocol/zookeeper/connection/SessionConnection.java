@@ -82,6 +82,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         this.throttle = new RequestThrottle(environment, this, channel, client.meter(), credentials);
         this.logins = new LoginRequests(environment, this, channel, client, credentials);
         this.session = new ClientSession(environment, this, client.address());
+        environment.traffic().opened(channel);
         channel.eventLoop().schedule(this::closeWithoutSession, CONNECT_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
@@ -307,6 +308,9 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         if (!isClosed) {
             environment.counts().unavailable();
             environment.traffic().count(TrafficCounts.Event.CONNECTION_DROP_COUNT, 1);
+            environment
+                    .traffic()
+                    .count(TrafficCounts.Event.CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING, session.id() == 0 ? 1 : 0);
         }
         close();
     }
@@ -323,6 +327,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     /// @param zxid of the change that the request made; 0 if it made none
     void respond(Request request, long zxid, Response response) {
         long shown = zxid == 0 ? environment.tree().current().zxid() : zxid;
+        environment.traffic().responded(response, isOpen());
         write(environment.encoder().response(request.xid(), shown, response));
         long tookNanos = System.nanoTime() - request.arrivedNanos();
         environment.counts().answered(tookNanos);
@@ -331,6 +336,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     /// Sends an event, which no request waits for.
     void notify(byte[] event) {
+        environment.traffic().count(TrafficCounts.Event.WATCH_BYTES, isOpen() ? event.length - Integer.BYTES : 0);
         write(event);
         if (channel.bytesBeforeWritable() > UNREAD_BYTES_MAX) {
             abort();
@@ -373,6 +379,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
+        environment.traffic().count(TrafficCounts.Event.STALE_REQUESTS, requests.size());
         session.disconnected();
         watches.disconnected();
     }

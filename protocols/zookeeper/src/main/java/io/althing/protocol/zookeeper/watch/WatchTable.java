@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -42,6 +43,7 @@ public final class WatchTable {
 
     private final LogThrottle throttle = new LogThrottle();
     private final AtomicLong count = new AtomicLong();
+    private final Map<Integer, LongSummaryStatistics> fired = new HashMap<>();
     private long bytes;
     private long recursiveCount;
 
@@ -218,7 +220,17 @@ public final class WatchTable {
         if (recursiveCount > 0 && event.type() != WatchNotification.NODE_CHILDREN_CHANGED) {
             addRecursive(path, receivers);
         }
+        if (!receivers.isEmpty()) {
+            fired(event.type()).accept(receivers.size());
+        }
         receivers.forEach(watches -> watches.receiver.accept(event));
+    }
+
+    /// How many connections were watching, for each event of this type that had one.
+    ///
+    /// @param type a constant of [WatchNotification]
+    public LongSummaryStatistics fired(int type) {
+        return fired.computeIfAbsent(type, _ -> new LongSummaryStatistics());
     }
 
     private void addRecursive(String path, List<WatchSet> receivers) {
