@@ -51,10 +51,11 @@ final class RowLocks {
     }
 
     /// Returns the rows that a transaction has yet to lock. Those of other transactions come first, so that
-    /// a conflict refuses the first part of a large branch, before it holds any row.
+    /// a conflict refuses the first part of a large branch, before it holds any row. The others are
+    /// sorted, so that two branches cannot refuse each other.
     static List<String> missing(TransactionReader reader, String xid, List<String> locks) {
         var missing = new ArrayDeque<String>();
-        for (String lock : locks) {
+        for (String lock : locks.stream().sorted().toList()) {
             Transaction owner = reader.lockOwner(lock);
             if (owner == null) {
                 missing.addLast(lock);
