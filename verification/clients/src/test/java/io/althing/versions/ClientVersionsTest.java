@@ -1,18 +1,11 @@
 package io.althing.versions;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.testkit.TestCluster;
-import io.althing.testkit.process.ForeignPrograms;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.althing.testkit.process.DownloadedClient;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,14 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// docs/understand/client-versions.md. Each client is downloaded into a folder of its own, so this runs
 /// only with `-Dalthing.effort=2`. `-Dclients.only=REGEX` selects rows by their program.
 class ClientVersionsTest {
-    private static final Duration LIMIT = Duration.ofMinutes(10);
     private static final AtomicInteger NAMES = new AtomicInteger();
-    private static final String POM = """
-            <project><modelVersion>4.0.0</modelVersion>
-            <groupId>g</groupId><artifactId>a</artifactId><version>1</version>
-            <dependencies><dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>
-            </dependencies></project>
-            """;
 
     private static TestCluster cluster;
 
@@ -40,7 +26,7 @@ class ClientVersionsTest {
 
     @BeforeAll
     static void start() {
-        assumeTrue(Integer.getInteger("althing.effort", 1) > 1, "downloads clients: give -Dalthing.effort=2");
+        DownloadedClient.assumeAllowed();
         cluster = TestCluster.start(
                 1,
                 "--protocols=etcd,zookeeper,consul,redis",
@@ -94,50 +80,10 @@ class ClientVersionsTest {
         assumeTrue(program.matches(System.getProperty("clients.only", ".*")), "not selected");
         String file = program.endsWith(".txt") ? "Program.java" : program;
         try (var source = ClientVersionsTest.class.getResourceAsStream(program)) {
-            String text = new String(source.readAllBytes(), StandardCharsets.UTF_8);
-            Files.writeString(folder.resolve(file), text.replace("\"CLIENT", "\"" + client.split(" ", 2)[0]));
+            var downloaded = new DownloadedClient(folder, file, new String(source.readAllBytes(), UTF_8), client);
+            String protocol = program.split("[-.]", 2)[0];
+            int port = protocol.equals("etcd") ? cluster.endpoint(0).getPort() : cluster.protocolPort(0, protocol);
+            downloaded.run(Integer.toString(port), "client" + NAMES.incrementAndGet());
         }
-        String protocol = program.split("[-.]", 2)[0];
-        int port = protocol.equals("etcd") ? cluster.endpoint(0).getPort() : cluster.protocolPort(0, protocol);
-        run(install(program, client) + " " + file + " " + port + " client" + NAMES.incrementAndGet());
-    }
-
-    /// Returns the command that runs a program with the client.
-    private String install(String program, String client) throws Exception {
-        if (program.endsWith(".py")) {
-            ForeignPrograms.pythonWith("pip");
-            run("python3 -m pip install -q --no-compile --target packages " + client);
-            return "python3";
-        } else if (program.endsWith(".js")) {
-            run("npm install --silent --ignore-scripts --no-audit --prefix . " + client);
-            return "node";
-        } else if (program.endsWith(".go")) {
-            Files.writeString(folder.resolve("go.mod"), "module program\n\ngo 1.22\n\nrequire " + client);
-            return "go run -mod=mod";
-        }
-        Files.writeString(folder.resolve("pom.xml"), POM.formatted((Object[]) client.split(":", 3)));
-        run("mvn -q dependency:build-classpath -Dmdep.outputFile=class-path");
-        return Path.of(System.getProperty("java.home"), "bin", "java") + " -ea -XX:TieredStopAtLevel=1 --source 25 -cp "
-                + Files.readString(folder.resolve("class-path")).strip();
-    }
-
-    private void run(String command) throws Exception {
-        List<String> words = new ArrayList<>(List.of(command.split(" ")));
-        words.set(
-                0,
-                words.getFirst().startsWith("/")
-                        ? words.getFirst()
-                        : ForeignPrograms.find(words.getFirst()).toString());
-        Path output = folder.resolve("output");
-        var builder = new ProcessBuilder(words)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
-        builder.environment().putAll(Map.of("PYTHONPATH", "packages", "NODE_PATH", "", "GONOSUMDB", "*"));
-        Process process = builder.start();
-        if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-        }
-        assertThat(process.waitFor()).as(Files.readString(output)).isZero();
     }
 }
