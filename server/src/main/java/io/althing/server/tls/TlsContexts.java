@@ -28,6 +28,12 @@ final class TlsContexts {
     /// How long a client can resume a session without presenting its certificate again.
     private static final int SESSION_SECONDS = 600;
 
+    static {
+        // A member does not use the name that a client asks for, and Java would refuse one that is no
+        // host name. RocketMQ's client for Go sends its whole list of addresses there.
+        System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
+    }
+
     private final List<X509Certificate> chain;
     private final Instant end;
     private final SSLContext accepting;
