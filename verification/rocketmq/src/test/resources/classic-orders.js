@@ -2,9 +2,11 @@
 const { Consumer, Message, Producer } = require('ali-ons');
 
 const [nameServers, topic] = process.argv.slice(2);
+const isOld = require('ali-ons/package.json').version.startsWith('3.5.');
 const options = {
   httpclient: {},
-  nameSrv: nameServers.split(';'),
+  // Older versions take only one.
+  nameSrv: isOld ? nameServers.split(';')[0] : nameServers.split(';'),
   accessKeyId: 'none',
   accessKeySecret: 'none',
   heartbeatBrokerInterval: 500,

@@ -16,6 +16,7 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.DownloadedClient;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// An old client and those of other languages, unchanged. Each prints an item, and prints it again after the
 /// next release. Those that can sign use an access key as Apollo has issued it.
@@ -100,8 +103,26 @@ class ApolloLanguagesTest {
 
     @Test
     void node() throws IOException {
-        var builder =
-                new ProcessBuilder(ForeignPrograms.nodeWith("ctrip-apollo").toString(), copy("client.js"));
+        followsWithoutKey(
+                new ProcessBuilder(ForeignPrograms.nodeWith("ctrip-apollo").toString(), copy("client.js")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            client.go,         github.com/apolloconfig/agollo/v4 v4.1.1
+            client.go,         github.com/apolloconfig/agollo/v5 v5.0.0
+            waiting_client.py, apollo-python==1.1.5 loguru==0.7.2 pyyaml==6.0.2
+            """)
+    void downloaded(String file, String version) throws IOException {
+        var client = new DownloadedClient(folder, file, Files.readString(Path.of(copy(file))), version);
+        if (file.endsWith(".js")) {
+            followsWithoutKey(client.program());
+        } else {
+            follows(client.program());
+        }
+    }
+
+    private void followsWithoutKey(ProcessBuilder builder) throws IOException {
         String anonymous = User.ANONYMOUS_PREFIX + "apollo";
         write(new AuthChange.AddUser(anonymous, ""));
         write(new AuthChange.GrantRole(anonymous, "orders"));
