@@ -25,6 +25,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,6 +39,9 @@ final class ClassicPulls {
     private static final int BYTES_MAX = 1 << 20;
     private static final int MESSAGES_MAX = 1_000;
     private static final long WAIT_MILLIS_MAX = 60_000;
+
+    /// The languages whose clients drop messages with other tags. The client for Go does not.
+    private static final Set<String> CHECKING_TAGS = Set.of("JAVA", "CPP");
 
     private final ProtocolContext context;
     private final StateAccess<MessagingRequest> state;
@@ -72,8 +76,8 @@ final class ClassicPulls {
                         : CompletableFuture.completedFuture(page));
     }
 
-    /// Clients check tags themselves. So one whose heartbeat has not come yet, as after a move to this member,
-    /// gets all messages.
+    /// A client whose heartbeat has not come yet, as after a move to this member, gets all messages if it
+    /// checks tags itself. Others must wait.
     private static MessageFilter filter(RemotingFrame request, @Nullable GroupSession session, String topic) {
         String type = request.text("expressionType", "");
         if ((request.integer("sysFlag", 0) & HAS_FILTER) != 0) {
@@ -83,7 +87,7 @@ final class ClassicPulls {
         if (wanted != null && wanted.version() >= request.number("subVersion", 0)) {
             return ClassicGroups.parse(wanted.filter());
         }
-        if (type.equals("SQL92")) {
+        if (type.equals("SQL92") || !CHECKING_TAGS.contains(request.language())) {
             throw RemotingResult.NO_SUBSCRIPTION.because("this member learns the filter with the next heartbeat");
         }
         return MessageFilter.parse(MessageFilter.ALL);

@@ -8,6 +8,7 @@ import io.althing.protocol.rocketmq.remoting.RemotingCodec;
 import io.althing.protocol.rocketmq.remoting.RemotingFrame;
 import io.althing.protocol.rocketmq.remoting.RemotingJson;
 import io.althing.protocol.rocketmq.remoting.RemotingRequest;
+import io.althing.protocol.rocketmq.remoting.RemotingResult;
 import io.althing.store.data.Bytes;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufUtil;
@@ -33,12 +34,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a classic client makes a member keep is limited, or counts for its connection.
-class ClassicMemoryTest {
+/// Frames that real clients do not send on demand. What a client makes a member keep is limited, or
+/// counts for its connection.
+class ClassicFramesTest {
     private final AtomicLong held = new AtomicLong();
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Socket socket = new Socket();
     private RocketMqFixture fixture;
+    private String language = "JAVA";
 
     @BeforeEach
     void connect() throws Exception {
@@ -73,7 +76,7 @@ class ClassicMemoryTest {
     }
 
     private RemotingFrame ask(RemotingRequest type, Map<String, String> fields, Bytes body) throws IOException {
-        var frame = new RemotingFrame(type.code, "JAVA", 0, 1, 0, "", new TreeMap<>(fields), body, false);
+        var frame = new RemotingFrame(type.code, language, 0, 1, 0, "", new TreeMap<>(fields), body, false);
         socket.getOutputStream().write(ByteBufUtil.getBytes(RemotingCodec.encode(frame)));
         var in = new DataInputStream(socket.getInputStream());
         var decoder = new EmbeddedChannel(new RemotingCodec());
@@ -103,6 +106,19 @@ class ClassicMemoryTest {
                         .code())
                 .isZero();
         assertThat(held.get()).isZero();
+    }
+
+    @Test
+    void aClientThatDoesNotCheckTagsGetsNoMessagesBeforeItsHeartbeat() throws IOException {
+        var pull = Map.of(
+                "consumerGroup", "mail", "topic", "orders", "queueId", "0", "queueOffset", "0", "maxMsgNums", "1");
+        int refused = RemotingResult.NO_SUBSCRIPTION.code;
+        assertThat(ask(RemotingRequest.PULL, pull, Bytes.EMPTY).code()).isNotEqualTo(refused);
+
+        language = "GO";
+        assertThat(ask(RemotingRequest.PULL, pull, Bytes.EMPTY).code()).isEqualTo(refused);
+        heartbeat("c", "paid");
+        assertThat(ask(RemotingRequest.PULL, pull, Bytes.EMPTY).code()).isNotEqualTo(refused);
     }
 
     @Test
