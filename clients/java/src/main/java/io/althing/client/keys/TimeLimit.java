@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 final class TimeLimit {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
-    private static final int DOUBLINGS_MAX = 7;
+    private static final int DOUBLINGS_MAX = 9;
 
     private final KeysNetwork network;
     private final Duration limit;
