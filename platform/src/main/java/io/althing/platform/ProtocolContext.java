@@ -111,7 +111,7 @@ public final class ProtocolContext implements AutoCloseable {
         long sampleMillis = UserMeters.SAMPLE_PERIOD.toMillis();
         timers.scheduleWithFixedDelay(userMeters::sample, sampleMillis, sampleMillis, TimeUnit.MILLISECONDS);
         this.stateReaders = new StateReaders(member, userMeters, threads("state-reads"), watchExecutor, timers);
-        this.controllers = new MemberControllers(member, blockingExecutor, this::provided);
+        this.controllers = new MemberControllers(member, blockingExecutor, timers, this::provided);
         this.modulesReady = ModuleReadiness.await(member, timers);
     }
 

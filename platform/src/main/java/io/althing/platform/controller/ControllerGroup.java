@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// Runs controllers on one scheduler. It creates those of the leader when this member begins to lead,
 /// and closes them when that term is over.
 public final class ControllerGroup {
-    private static final long TERM_CHECK_NANOS = 100_000_000;
+    static final long TERM_CHECK_NANOS = 100_000_000;
     private static final long NO_TERM = -1;
 
     /// Never changes after the start.
@@ -20,10 +22,14 @@ public final class ControllerGroup {
     private final ControllerEnvironment environment;
     private final List<ControllerSpec> specs;
 
+    private final AtomicBoolean isCheckPending = new AtomicBoolean();
+
+    /// Written by the scheduler only.
+    private volatile long term = NO_TERM;
+
     // Used by the scheduler only, as all fields below.
     private final List<ControlLoop> ofMember = new ArrayList<>();
     private final List<ControlLoop> ofLeader = new ArrayList<>();
-    private long term = NO_TERM;
     private boolean isClosed;
 
     private ControllerGroup(ControllerEnvironment environment, List<ControllerSpec> specs) {
@@ -32,14 +38,34 @@ public final class ControllerGroup {
         specs.forEach(spec -> counts.put(spec.name(), new ControllerCounts()));
     }
 
-    /// Any thread.
+    /// Starts a group that checks the term on its own scheduler. Any thread.
     public static ControllerGroup start(ControllerEnvironment environment, List<ControllerSpec> specs) {
+        return start(environment, specs, ControllerGroup::checkTermRepeatedly);
+    }
+
+    /// Starts a group whose owner calls [#pollTerm], so that its thread sleeps while nothing changes. Any thread.
+    static ControllerGroup startPolled(ControllerEnvironment environment, List<ControllerSpec> specs) {
+        return start(environment, specs, ControllerGroup::checkTerm);
+    }
+
+    private static ControllerGroup start(
+            ControllerEnvironment environment, List<ControllerSpec> specs, Consumer<ControllerGroup> check) {
         var group = new ControllerGroup(environment, specs);
         environment.scheduler().execute(() -> {
             group.begin(true, group.ofMember, () -> true);
-            group.checkTerm();
+            check.accept(group);
         });
         return group;
+    }
+
+    /// Wakes the scheduler if the group runs for another term than the status has. Any thread.
+    void pollTerm(Member.MemberStatus status) {
+        if (leadingTerm(status) != term && isCheckPending.compareAndSet(false, true)) {
+            environment.scheduler().execute(() -> {
+                isCheckPending.set(false);
+                checkTerm();
+            });
+        }
     }
 
     private void begin(boolean isOfMember, List<ControlLoop> loops, BooleanSupplier isInTerm) {
@@ -58,7 +84,10 @@ public final class ControllerGroup {
 
     /// Returns the term in which this member leads, as far as it knows.
     private long leadingTerm() {
-        Member.MemberStatus status = environment.member().status();
+        return leadingTerm(environment.member().status());
+    }
+
+    private static long leadingTerm(Member.MemberStatus status) {
         return status.leaderId() == status.memberId() ? status.term() : NO_TERM;
     }
 
@@ -74,7 +103,13 @@ public final class ControllerGroup {
                 begin(false, ofLeader, () -> leadingTerm() == current);
             }
         }
-        environment.scheduler().schedule(TERM_CHECK_NANOS, this::checkTerm);
+    }
+
+    private void checkTermRepeatedly() {
+        checkTerm();
+        if (!isClosed) {
+            environment.scheduler().schedule(TERM_CHECK_NANOS, this::checkTermRepeatedly);
+        }
     }
 
     private static void end(List<ControlLoop> loops) {

@@ -11,6 +11,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -28,12 +30,21 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
     private final Executor blocking;
     private final List<Running> running = new CopyOnWriteArrayList<>();
     private final LogThrottle throttle = new LogThrottle();
+    private final Future<?> polls;
 
     /// @param provided returns the settings or the I/O of a type
-    public MemberControllers(Member member, Executor blocking, Function<Class<?>, Object> provided) {
+    public MemberControllers(
+            Member member, Executor blocking, ScheduledExecutorService timers, Function<Class<?>, Object> provided) {
         this.member = member;
         this.blocking = blocking;
         this.provided = provided;
+        long nanos = ControllerGroup.TERM_CHECK_NANOS;
+        this.polls = timers.scheduleWithFixedDelay(this::pollTerm, nanos, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void pollTerm() {
+        Member.MemberStatus status = member.status();
+        running.forEach(each -> each.group.pollTerm(status));
     }
 
     /// Runs the controllers of a feature until this is closed.
@@ -46,7 +57,7 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
                 (reason, cause) -> logDefect(feature, new IllegalStateException(reason, cause)));
         var environment = new ControllerEnvironment(
                 member, scheduler, System::nanoTime, new SplittableRandom(), blocking, provided, this::logDefect);
-        running.add(new Running(ControllerGroup.start(environment, specs), scheduler));
+        running.add(new Running(ControllerGroup.startPolled(environment, specs), scheduler));
     }
 
     private synchronized void logDefect(String controller, Throwable failure) {
@@ -74,6 +85,7 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
     /// Closes all controllers, and waits for that.
     @Override
     public void close() {
+        polls.cancel(false);
         for (Running each : running.reversed()) {
             CompletableFuture.runAsync(each.group::close, each.scheduler)
                     .completeOnTimeout(null, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
