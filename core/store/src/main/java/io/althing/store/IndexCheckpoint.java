@@ -29,6 +29,9 @@ final class IndexCheckpoint {
 
     private static final int KEYS_PER_CHANGE = 2;
 
+    /// An idle member makes a copy after this fraction of the changes.
+    private static final int IDLE_DIVISOR = 10;
+
     private static final int STEP_PAGES = 8;
     private static final int PAGE_BYTES = 16 << 10;
     private static final byte[] NOTHING = {};
@@ -51,10 +54,10 @@ final class IndexCheckpoint {
     }
 
     /// Whether a copy is under way, or many changes have been made since the last one.
-    boolean isDue(PublishedState publishedState) {
+    boolean isDue(PublishedState publishedState, boolean isIdle) {
         long changes = publishedState.applied().revision() - checkpointRevision;
-        return left != null
-                || changes >= Math.max(CHANGES_MIN, publishedState.keys().size() / KEYS_PER_CHANGE);
+        long due = Math.max(CHANGES_MIN, publishedState.keys().size() / KEYS_PER_CHANGE);
+        return left != null || changes >= (isIdle ? due / IDLE_DIVISOR : due);
     }
 
     /// Writes the next pages; begins a copy of this state if none is under way. Returns whether

@@ -166,9 +166,9 @@ public final class Store implements StoreView, AutoCloseable {
         return compactionTask.step(publishedState.compactedRevision());
     }
 
-    /// Whether [#checkpointIndex] should be called now. On the applying thread.
-    public boolean isIndexCheckpointDue() {
-        return indexCheckpoint.isDue(publishedState);
+    /// Whether [#checkpointIndex] should be called now; sooner if the member is idle. On the applying thread.
+    public boolean isIndexCheckpointDue(boolean isIdle) {
+        return indexCheckpoint.isDue(publishedState, isIdle);
     }
 
     /// Writes a bounded part of a copy of the index, which makes the next start quick; returns

@@ -84,12 +84,13 @@ class IndexCheckpointTest {
     void isDueAfterManyChanges() {
         var puts = Collections.<Command>nCopies(1_000, StoreFixture.putOf("a", ""));
         for (int entry = 1; entry <= 250; entry++) {
-            assertThat(storeFixture.store.isIndexCheckpointDue()).isFalse();
+            assertThat(storeFixture.store.isIndexCheckpointDue(false)).isFalse();
+            assertThat(storeFixture.store.isIndexCheckpointDue(true)).isEqualTo(entry > 25);
             storeFixture.store.apply(1, entry, puts);
             storeFixture.store.publish();
         }
-        assertThat(storeFixture.store.isIndexCheckpointDue()).isTrue();
+        assertThat(storeFixture.store.isIndexCheckpointDue(false)).isTrue();
         assertThat(storeFixture.store.checkpointIndex()).isFalse();
-        assertThat(storeFixture.store.isIndexCheckpointDue()).isFalse();
+        assertThat(storeFixture.store.isIndexCheckpointDue(false)).isFalse();
     }
 }

@@ -80,6 +80,11 @@ final class AppliedEntryListener implements Applier.Listener {
     }
 
     @Override
+    public void idle() {
+        storeFlusher.flushSoon();
+    }
+
+    @Override
     public void membershipChanged() {
         // Flushed first: the identity of a new member must be known even after a crash.
         storeFlusher.flushThen(

@@ -55,6 +55,9 @@ final class Applier {
 
         void membershipChanged();
 
+        /// Writes have ended, and so has the store's maintenance.
+        void idle();
+
         /// The members compare the hashes of their states right after this entry.
         void stateChecked(long index, long stateHash);
 
@@ -83,6 +86,7 @@ final class Applier {
     private final ApplyMonitor monitor;
     private final SkippedCommands skipped;
     private final BatchingQueue<Committed> batchingQueue;
+    private final IdleDetector idleDetector;
     private final Runnable maintain = this::maintain;
     private final List<Reply> replies = new ArrayList<>();
     private final List<Runnable> notifications = new ArrayList<>();
@@ -93,6 +97,8 @@ final class Applier {
     private long unpublishedHeldBytes;
     private int unpublished;
     private boolean isMaintenanceScheduled;
+    /// From the end of writes until the end of the maintenance that follows.
+    private boolean isIdle;
 
     Applier(
             Store store,
@@ -113,6 +119,10 @@ final class Applier {
         this.syncs = syncs;
         this.monitor = monitor;
         this.skipped = skipped;
+        this.idleDetector = new IdleDetector(scheduler, () -> {
+            isIdle = true;
+            startMaintenance();
+        });
         this.batchingQueue = new BatchingQueue<>("apply", scheduler, environment, this::apply, this::publish);
         this.term = store.applied().term();
         this.index = store.applied().index();
@@ -286,12 +296,13 @@ final class Applier {
         notifications.forEach(Runnable::run);
         listener.applied(term, index, replies.size(), unpublishedBytes);
         monitor.workEnded();
+        idleDetector.applied(unpublishedBytes);
         replies.clear();
         notifications.clear();
         unpublished = 0;
         unpublishedBytes = 0;
         unpublishedHeldBytes = 0;
-        if (store.isIndexCheckpointDue()) {
+        if (store.isIndexCheckpointDue(false)) {
             startMaintenance();
         }
     }
@@ -320,8 +331,12 @@ final class Applier {
     private void maintain() {
         isMaintenanceScheduled = false;
         monitor.otherWorkBegins();
-        if (unpublished == 0 && (store.compactStep() || store.isIndexCheckpointDue() && store.checkpointIndex())) {
+        if (unpublished == 0
+                && (store.compactStep() || store.isIndexCheckpointDue(isIdle) && store.checkpointIndex())) {
             startMaintenance();
+        } else if (isIdle) {
+            isIdle = false;
+            listener.idle();
         }
         monitor.workEnded();
     }

@@ -85,8 +85,15 @@ final class StoreFlusher {
     void applied(long index, long bytes) {
         appliedIndex = index;
         bytesSince += bytes;
-        if (!isRunning && (index - flushedIndex >= dueEntries || bytesSince >= DUE_BYTES)) {
-            flushedIndex = index;
+        if (index - flushedIndex >= dueEntries || bytesSince >= DUE_BYTES) {
+            flushSoon();
+        }
+    }
+
+    /// Flushes the store and compacts the journal, unless that is under way. Called on the apply thread.
+    void flushSoon() {
+        if (!isRunning) {
+            flushedIndex = appliedIndex;
             bytesSince = 0;
             isRunning = true;
             environment.background().execute(this::flush);
