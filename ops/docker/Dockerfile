@@ -14,6 +14,8 @@ RUN groupadd --system --gid 10001 althing \
  && useradd --system --uid 10001 --gid althing --home-dir /var/lib/althing --shell /usr/sbin/nologin althing \
  && install -d -o althing -g althing -m 0700 /var/lib/althing /var/backups/althing
 COPY --from=build /source/server/target/althing /opt/althing
+# The ahead-of-time cache halves the time of a start. It fits only the JVM that makes it.
+RUN java @/opt/althing/jvm.options -Xmx1g -XX:AOTCacheOutput=/opt/althing/althing.aot -jar /opt/althing/althing.jar train
 COPY --chmod=0755 ops/docker/healthcheck /opt/althing/healthcheck
 COPY --chmod=0755 ops/docker/ctl /usr/local/bin/ctl
 # Health checks and metrics without TLS, for this container only. Flags or the environment set everything else.
@@ -31,5 +33,5 @@ EXPOSE 6443
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["/opt/althing/healthcheck", "livez"]
 # A container that restarts may get another address, so the JVM must not remember names for its usual 30 s.
-ENTRYPOINT ["java", "@/opt/althing/jvm.options", "-XX:MaxRAMPercentage=50", "-Dsun.net.inetaddr.ttl=2", "-Dsun.net.inetaddr.negative.ttl=1", "-jar", "/opt/althing/althing.jar"]
+ENTRYPOINT ["java", "@/opt/althing/jvm.options", "-XX:AOTCache=/opt/althing/althing.aot", "-XX:MaxRAMPercentage=50", "-Dsun.net.inetaddr.ttl=2", "-Dsun.net.inetaddr.negative.ttl=1", "-jar", "/opt/althing/althing.jar"]
 CMD ["serve"]

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.Map;
 
 /// Runs a small cluster in one JVM for a short time. A JVM that records this run
-/// (`-XX:AOTCacheOutput`) learns which classes a start needs and which code to compile, so that new
-/// members are fast from the first request on. It also leaves RocksDB's library unpacked for later
+/// (`-XX:AOTCacheOutput`) learns which classes a start and the first requests need, so that new
+/// members do not load them from jars. It also leaves RocksDB's library unpacked for later
 /// starts.
 final class AotTraining {
     private static final int MEMBERS = 3;
