@@ -119,6 +119,7 @@ public final class Main {
         logSettings(settings, log);
         AlthingServer server = AlthingServer.start(config, new ProcessHalt(config.dataDirectory()));
         running.set(server);
+        HeapGrowth.start(server.context().timers());
         log.log(
                 System.Logger.Level.INFO,
                 "event=serving name={0} clients={1} peers={2} data={3}",
