@@ -167,6 +167,7 @@ class TransactionsTest {
         assertThat(manager.<GlobalCommitResponse>call(commit(xid)).getGlobalStatus())
                 .isEqualTo(GlobalStatus.Committed);
         var call = resource.receive();
+        assertThat(call.id()).as("no request of a client has this id").isNegative();
         assertThat(call.message()).isInstanceOfSatisfying(BranchCommitRequest.class, request -> {
             assertThat(request.getXid()).isEqualTo(xid);
             assertThat(request.getBranchId()).isEqualTo(branch);

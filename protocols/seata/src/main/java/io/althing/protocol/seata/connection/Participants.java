@@ -98,8 +98,10 @@ public final class Participants implements ParticipantCaller {
         return byResource.size();
     }
 
-    int nextId() {
-        return lastId.updateAndGet(id -> id == Integer.MAX_VALUE ? 1 : id + 1);
+    /// The ids are negative, and those of the clients' requests are positive. The client for Go keeps both kinds
+    /// in one table: it would lose the response to a commit that has the id of the call for a branch.
+    private int nextId() {
+        return lastId.updateAndGet(id -> id == Integer.MIN_VALUE ? -1 : id - 1);
     }
 
     @Override
