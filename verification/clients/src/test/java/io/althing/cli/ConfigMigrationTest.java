@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -133,23 +134,45 @@ class ConfigMigrationTest {
         }
     }
 
+    /// @param responses return JSON with single quotes for the path and query of a request
+    private static HttpServer serve(UnaryOperator<String> responses) throws IOException {
+        var source = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        source.createContext("/", exchange -> {
+            String response = responses.apply(exchange.getRequestURI().toString());
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(response.replace('\'', '"').getBytes(UTF_8));
+            exchange.close();
+        });
+        source.start();
+        return source;
+    }
+
+    /// The responses have the form of Nacos 1.4.8's.
+    @Test
+    void theDescriptionOfANamespaceMovesIfTheListLacksIt() throws IOException {
+        String old = "'namespace':'old','namespaceShowName':'Old'";
+        var source = serve(uri -> uri.endsWith("/console/namespaces?namespaceId=old&show=all")
+                ? "{" + old + ",'namespaceDesc':'since 2019'}"
+                : "{'data':[{'namespace':''},{" + old + "}],'serviceList':[],'pageItems':[]}");
+        try {
+            var ran = migrate("nacos", "--from=127.0.0.1:" + source.getAddress().getPort());
+            assertThat(ran.out()).as(ran.err()).contains("wrote 1 items");
+        } finally {
+            source.stop(0);
+        }
+        assertThat(send("GET", address(cluster, "nacos") + "/nacos/v1/console/namespaces"))
+                .contains("since 2019");
+    }
+
     /// The responses have the form of Nacos 2.5.1's.
     @Test
     void filesMoveFromANamespaceThatNoOperatorHasCreated() throws IOException {
         String file = "{'tenant':'unlisted','group':'g','dataId':'a','content':'found','type':'text'}";
-        var source = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        source.createContext("/", exchange -> {
-            String uri = exchange.getRequestURI().toString();
+        var source = serve(uri -> {
             String items = uri.matches(".*(tenant=unlisted|search=blur&tenant=\\*)") ? file : "";
             String lists = "{'data':[{'namespace':''}],'serviceList':[],'pageItems':[" + items + "]}";
-            exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody()
-                    .write((uri.contains("show=all") ? file : lists)
-                            .replace('\'', '"')
-                            .getBytes(UTF_8));
-            exchange.close();
+            return uri.contains("show=all") ? file : lists;
         });
-        source.start();
         try {
             String from = "--from=127.0.0.1:" + source.getAddress().getPort();
             assertThat(migrate("nacos", from, "--namespace=unlisted", "--dry-run")

@@ -82,10 +82,16 @@ final class NacosServer implements AutoCloseable {
     List<Namespace> namespaces() throws IOException {
         var response =
                 server.get(isFirstVersion ? "/v1/console/namespaces" : "/v3/admin/core/namespace/list", Map.of());
-        return list(field(response, "data"), "namespaces").stream()
-                .map(each -> new Namespace(
-                        id(text(each, "namespace")), text(each, "namespaceShowName"), text(each, "namespaceDesc")))
-                .toList();
+        List<Namespace> namespaces = new ArrayList<>();
+        for (JsonElement each : list(field(response, "data"), "namespaces")) {
+            String id = id(text(each, "namespace"));
+            // The list of Nacos up to 2.1.0 has no descriptions.
+            boolean isComplete =
+                    !isFirstVersion || id.isEmpty() || each.getAsJsonObject().has("namespaceDesc");
+            var details = isComplete ? each : get("/console/namespaces", "", id, Map.of("show", "all"));
+            namespaces.add(new Namespace(id, text(each, "namespaceShowName"), text(details, "namespaceDesc")));
+        }
+        return namespaces;
     }
 
     /// Returns the ids of the namespaces that have files. Clients can publish in one that
