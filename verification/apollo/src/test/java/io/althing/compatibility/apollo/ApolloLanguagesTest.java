@@ -111,6 +111,7 @@ class ApolloLanguagesTest {
     @CsvSource(textBlock = """
             client.go,         github.com/apolloconfig/agollo/v4 v4.1.1
             client.go,         github.com/apolloconfig/agollo/v5 v5.0.0
+            client.js,         ctrip-apollo@4.1.3
             waiting_client.py, apollo-python==1.1.5 loguru==0.7.2 pyyaml==6.0.2
             """)
     void downloaded(String file, String version) throws IOException {

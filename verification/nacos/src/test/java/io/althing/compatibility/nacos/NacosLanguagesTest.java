@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.althing.testkit.process.DownloadedClient;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
@@ -60,6 +61,12 @@ class NacosLanguagesTest {
         begin("sentinel", _ -> ClientVersion.NACOS_1.run(SentinelProgram.class, cluster.addresses(), () -> {}));
         begin("python1", name -> script(name, true, Map.of(), ForeignPrograms.pythonWith("nacos"), "http_client.py"));
         begin("node", name -> script(name, true, Map.of(), ForeignPrograms.nodeWith("nacos"), "client.js"));
+        begin("node22", name -> {
+            String source = Files.readString(copy(name, "client.js"));
+            // The package would take the newest versions of its two parts.
+            String version = "nacos@2.2.1 nacos-config@2.2.1 nacos-naming@2.1.1";
+            run(name, true, new DownloadedClient(folder.resolve(name), "client.js", source, version).program());
+        });
         begin("python3", name -> {
             String path = System.getenv().getOrDefault("NACOS_3_PYTHONPATH", "");
             assumeTrue(IS_THOROUGH, "this client starts slowly: -Dalthing.effort=2 runs it");
@@ -91,7 +98,7 @@ class NacosLanguagesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"java14", "java21", "sentinel", "python1", "python3", "node", "go1", "go2"})
+    @ValueSource(strings = {"java14", "java21", "sentinel", "python1", "python3", "node", "node22", "go1", "go2"})
     void aClientHearsOfChangesAndKeepsItsInstance(String name) throws Throwable {
         try {
             RUNS.get(name).get(IS_THOROUGH ? 15 : 3, TimeUnit.MINUTES);

@@ -36,6 +36,7 @@ class RocketMqVersionsTest {
     @CsvSource(textBlock = """
             resources/classic-orders.py, rocketmq==0.3.15
             resources/classic-orders.js, ali-ons@3.5.0
+            go/main.go,                  github.com/apache/rocketmq-client-go/v2 v2.1.1
             resources/simple-orders.py,  rocketmq-python-client==5.0.6
             resources/simple-orders.go,  github.com/apache/rocketmq-clients/golang/v5 v5.1.3
             """)
