@@ -46,16 +46,17 @@ final class JournalRecovery {
         if (names.isEmpty()) {
             throw damaged(directory, 0, "it contains no segment");
         }
-        List<ByteBuffer> contents = new ArrayList<>();
         List<SegmentHeader> headers = new ArrayList<>();
         for (String name : names) {
-            contents.add(open(name, headers));
+            open(name, headers);
         }
+        // One segment at a time: all of them may be larger than the heap.
+        ByteBuffer buffer = ByteBuffer.allocate(largestSegmentBytes());
         int last = headers.size() - 1;
         for (int i = 0; i < last; i++) {
-            readClosed(journalSegments.get(i), headers.get(i), contents.get(i), headers.get(i + 1));
+            readClosed(journalSegments.get(i), headers.get(i), content(i, buffer), headers.get(i + 1));
         }
-        SegmentHeader next = readNewest(journalSegments.get(last), headers.get(last), contents.get(last));
+        SegmentHeader next = readNewest(journalSegments.get(last), headers.get(last), content(last, buffer));
         if (!state.hasStart()) {
             throw damaged(directory, 0, "no record says where the log starts");
         }
@@ -79,15 +80,28 @@ final class JournalRecovery {
         return names;
     }
 
-    private ByteBuffer open(String name, List<SegmentHeader> headers) throws JournalException, IOException {
+    private int largestSegmentBytes() throws IOException {
+        long largest = 0;
+        for (JournalSegment journalSegment : journalSegments) {
+            largest = Math.max(largest, journalSegment.file().size());
+        }
+        return Math.toIntExact(largest);
+    }
+
+    private ByteBuffer content(int segment, ByteBuffer buffer) throws IOException {
+        journalSegments.get(segment).file().read(buffer.clear(), 0);
+        return buffer.flip();
+    }
+
+    private void open(String name, List<SegmentHeader> headers) throws JournalException, IOException {
         Path path = directory.resolve(name);
         DiskFile file = disk.open(path, Disk.Open.READ);
-        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+        ByteBuffer bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
         file.read(bytes, 0);
         bytes.flip();
         SegmentHeader header;
         try {
-            header = SegmentHeader.decode(path, bytes.duplicate());
+            header = SegmentHeader.decode(path, bytes);
         } catch (IllegalArgumentException e) {
             throw damaged(path, 0, String.valueOf(e.getMessage()));
         }
@@ -99,7 +113,6 @@ final class JournalRecovery {
         }
         headers.add(header);
         journalSegments.add(new JournalSegment(number, path, file));
-        return bytes;
     }
 
     private void check(Path path, SegmentHeader header) throws JournalException {

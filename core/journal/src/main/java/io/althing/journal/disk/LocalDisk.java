@@ -167,6 +167,8 @@ public final class LocalDisk implements Disk {
 
     private record ChannelFile(FileChannel channel) implements DiskFile {
         private static final ByteBuffer ZERO_PAGE = ByteBuffer.allocateDirect(4 << 10);
+        /// The JDK reads through a direct buffer of the same size, and keeps that for the life of the thread.
+        private static final int READ_BYTES_MAX = 256 << 10;
 
         @Override
         public long size() throws IOException {
@@ -177,10 +179,12 @@ public final class LocalDisk implements Disk {
         public int read(ByteBuffer into, long position) throws IOException {
             int total = 0;
             while (into.hasRemaining()) {
-                int read = channel.read(into, position + total);
+                int read = channel.read(
+                        into.slice(into.position(), Math.min(into.remaining(), READ_BYTES_MAX)), position + total);
                 if (read < 0) {
                     break;
                 }
+                into.position(into.position() + read);
                 total += read;
             }
             return total;
