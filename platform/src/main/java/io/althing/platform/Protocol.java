@@ -12,6 +12,7 @@ import io.althing.platform.permission.RouteAccess;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /// A protocol that is on. It translates requests into commands, reads and watches of the member,
 /// and keeps nothing that must survive it.
@@ -62,6 +63,12 @@ public interface Protocol extends MetricsSource, AutoCloseable {
     default long errorsInResponses() {
         return 0;
     }
+
+    /// Called on the event loop when a connection of a [TcpEndpoint] begins with TLS, which is before it has
+    /// its handlers.
+    ///
+    /// @param isSuccess completes with true after the handshake, or with false if the connection ends before
+    default void tlsHandshakeBegan(CompletionStage<Boolean> isSuccess) {}
 
     @Override
     default void writeMetrics(PrometheusText out) {}

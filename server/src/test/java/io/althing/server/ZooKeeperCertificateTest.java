@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.server.tls.TestAuthority;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +17,7 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.FourLetterWordMain;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
@@ -54,7 +57,27 @@ class ZooKeeperCertificateTest {
                 assertThatThrownBy(() -> other.setData("/ann", null, -1))
                         .isInstanceOf(KeeperException.NoAuthException.class);
             }
+            assertCountsHandshakes(server.protocolAddresses("zookeeper").getFirst());
         }
+    }
+
+    private static void assertCountsHandshakes(InetSocketAddress address) throws Exception {
+        assertThat(mntr(address)).contains("zk_outstanding_tls_handshake\t0", "zk_unsuccessful_handshake\t0");
+        try (var unfinished = new Socket(address.getAddress(), address.getPort())) {
+            unfinished.getOutputStream().write(22);
+            while (!mntr(address).contains("zk_outstanding_tls_handshake\t1")) {
+                assertThat(Thread.interrupted()).as("the test's time is over").isFalse();
+            }
+            unfinished.shutdownOutput();
+            unfinished.getInputStream().readAllBytes();
+        }
+        assertThat(mntr(address)).contains("zk_outstanding_tls_handshake\t0", "zk_unsuccessful_handshake\t1");
+    }
+
+    private static List<String> mntr(InetSocketAddress address) throws Exception {
+        return FourLetterWordMain.send4LetterWord(address.getHostString(), address.getPort(), "mntr")
+                .lines()
+                .toList();
     }
 
     private ZKClientConfig tls(TestAuthority authority, String name) throws Exception {

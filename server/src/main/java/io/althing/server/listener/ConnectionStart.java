@@ -13,6 +13,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,9 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
     private final boolean isCertificateLogin;
     private final ClientMeter meter;
     private @Nullable ScheduledFuture<?> timeout;
+
+    /// Completes when the client can be talked to.
+    final CompletableFuture<Boolean> isStarted = new CompletableFuture<>();
 
     /// @param isEncrypted whether a handler for TLS is in front
     /// @param isCertificateLogin whether a client's certificate is a login
@@ -59,6 +63,7 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
     }
 
     private void begin(ChannelHandlerContext context, String certificateUser) {
+        isStarted.complete(true);
         InetSocketAddress remote = NettyChannels.remoteAddress(context.channel());
         if (remote == null) {
             return;

@@ -178,16 +178,23 @@ final class ProtocolListener {
                                 accepted.add(channel);
                                 ClientMeter meter = protocols.userMeters().connect();
                                 protocols.traffic().connect(channel, meter).uses(counts);
-                                begin(channel, url, endpoint, meter);
+                                begin(channel, url, endpoint, meter, running.protocol());
                             }
                         })
                         .bind(address));
     }
 
-    private void begin(Channel channel, ListenUrl url, TcpPort endpoint, ClientMeter meter) {
+    private void begin(Channel channel, ListenUrl url, TcpPort endpoint, ClientMeter meter, Protocol protocol) {
         channel.closeFuture().addListener(_ -> meter.close());
-        Function<Boolean, ConnectionStart> starts = isEncrypted -> new ConnectionStart(
-                client -> endpoint.handlers().apply(channel, client), isEncrypted, isCertificateLogin, meter);
+        Function<Boolean, ConnectionStart> starts = isEncrypted -> {
+            var start = new ConnectionStart(
+                    client -> endpoint.handlers().apply(channel, client), isEncrypted, isCertificateLogin, meter);
+            if (isEncrypted) {
+                channel.closeFuture().addListener(_ -> start.isStarted.complete(false));
+                protocol.tlsHandshakeBegan(start.isStarted);
+            }
+            return start;
+        };
         if (url.isEncrypted()) {
             channel.pipeline().addLast(Objects.requireNonNull(tls).handshakeHandler());
         } else if (endpoint.needsTls() || endpoint.detectsTls() && tls != null) {

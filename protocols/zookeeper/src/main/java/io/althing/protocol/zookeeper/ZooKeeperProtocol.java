@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -71,6 +72,11 @@ final class ZooKeeperProtocol implements Protocol {
                         environment.open(channel, client);
                     }
                 });
+    }
+
+    @Override
+    public void tlsHandshakeBegan(CompletionStage<Boolean> isSuccess) {
+        environment.counts().handshake(isSuccess);
     }
 
     @Override

@@ -82,6 +82,8 @@ final class ServerFigures {
         figures.put("packets_received", counts.receivedCount());
         figures.put("packets_sent", counts.sentCount());
         figures.put("num_alive_connections", environment.connections().states().size());
+        figures.put("outstanding_tls_handshake", counts.openHandshakeCount());
+        figures.put("unsuccessful_handshake", counts.failedHandshakeCount());
         figures.put("outstanding_requests", outstanding(environment));
         figures.put("znode_count", nodeCount(environment));
         figures.put("watch_count", environment.watches().count());

@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.connection;
 
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Counts of one connection, or of all. Any thread may read the numbers of messages; the rest
@@ -12,6 +13,8 @@ public final class RequestCounts {
     private long totalNanos;
     private long minNanos;
     private long maxNanos;
+    private long openHandshakes;
+    private long failedHandshakes;
 
     void received() {
         received.increment();
@@ -28,6 +31,23 @@ public final class RequestCounts {
 
     public long unavailableCount() {
         return unavailable.sum();
+    }
+
+    /// Counts a handshake of TLS, until the stage tells whether it has succeeded.
+    public void handshake(CompletionStage<Boolean> isSuccess) {
+        openHandshakes++;
+        isSuccess.thenAccept(hasSucceeded -> {
+            openHandshakes--;
+            failedHandshakes += hasSucceeded ? 0 : 1;
+        });
+    }
+
+    public long openHandshakeCount() {
+        return openHandshakes;
+    }
+
+    public long failedHandshakeCount() {
+        return failedHandshakes;
     }
 
     void answered(long nanos) {
