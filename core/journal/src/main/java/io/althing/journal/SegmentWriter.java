@@ -17,6 +17,10 @@ final class SegmentWriter {
     /// A buffer larger than this is not kept for the next batch.
     private static final int BUFFER_KEPT_MAX = 8 << 20;
 
+    /// While the batches of a segment have this size on average, no zeros are written: they would take
+    /// longer than the updates of the metadata.
+    private static final int LARGE_BATCH_BYTES = 256 << 10;
+
     private final Disk disk;
     private final Path directory;
     private final JournalIdentity identity;
@@ -30,6 +34,7 @@ final class SegmentWriter {
     private long allocated;
     private long nextAllocation;
     private long batches;
+    private int segmentBatches;
     private @Nullable SegmentPreallocator segmentPreallocator;
     private boolean isNextPrepared;
 
@@ -93,6 +98,7 @@ final class SegmentWriter {
         allocated = Math.max(end, prepared.sizeBytes());
         nextAllocation = PREALLOCATE_MIN;
         isNextPrepared = false;
+        segmentBatches = 0;
         append(opening);
         sync();
         disk.rename(prepared.path(), path);
@@ -132,7 +138,12 @@ final class SegmentWriter {
         }
         out.flip();
         int sizeBytes = out.limit();
-        allocate(end + sizeBytes);
+        boolean isLarge = (end + sizeBytes) / ++segmentBatches >= LARGE_BATCH_BYTES;
+        if (isLarge) {
+            allocated = Math.max(allocated, end + sizeBytes);
+        } else {
+            allocate(end + sizeBytes);
+        }
         journalSegment.file().write(out, end);
         end += sizeBytes;
         // After the write: other threads read a record as soon as its location is known.
@@ -140,7 +151,7 @@ final class SegmentWriter {
             recordListener.written(pendingRecords.get(i), journalSegment, offsets[i], chainsBefore[i]);
         }
         // Once per segment: if the disk is full, not every batch tries again.
-        if (segmentPreallocator != null && !isNextPrepared && end >= segmentPreallocator.sizeBytes() / 2) {
+        if (segmentPreallocator != null && !isNextPrepared && !isLarge && end >= segmentPreallocator.sizeBytes() / 2) {
             isNextPrepared = true;
             segmentPreallocator.prepare();
         }

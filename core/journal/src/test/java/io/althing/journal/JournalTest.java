@@ -65,6 +65,30 @@ class JournalTest {
     }
 
     @Test
+    void largeBatchesAreWrittenWithoutZeros() throws Exception {
+        var options = new JournalOptions(4 << 20, 2 << 20);
+        var preparations = new ArrayList<Runnable>();
+        Journal journal = Journal.create(disk, HOME, IDENTITY, options, INITIAL_POINT);
+        journal.prepareSegments(preparations::add);
+        long bytes = 0;
+        for (int index = 1; index <= 3; index++) {
+            bytes += journal.append(null, List.of(new LogEntry(1, index, EntryKind.COMMAND, new byte[1 << 20])));
+        }
+        appendOne(journal, 1, 4);
+        assertThat(journal.sizeBytes()).isBetween(bytes, bytes + 1_000);
+        assertThat(preparations).isEmpty();
+        Journal again = Journal.open(disk.copy(), HOME, IDENTITY, options);
+        assertThat(again.read(1, 4 << 20)).hasSize(4).isEqualTo(journal.read(1, 4 << 20));
+        assertThat(again.findings()).isEmpty();
+
+        for (int index = 5; index <= 20; index++) {
+            appendOne(journal, 1, index);
+        }
+        assertThat(journal.sizeBytes()).isGreaterThan(bytes + 100_000);
+        assertThat(preparations).hasSize(1);
+    }
+
+    @Test
     void anOverlappingAppendReplacesTheRest() throws Exception {
         Journal journal = create();
         journal.append(null, List.of(entry(1, 1), entry(1, 2), entry(1, 3)));
