@@ -16,6 +16,8 @@ import io.etcd.jetcd.api.MemberRemoveRequest;
 import io.etcd.jetcd.api.MemberRemoveResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -62,9 +64,15 @@ public final class NewMemberTrial implements Trial {
         String leader = others.get(ConsensusStatus.leader(others));
         replace(leader, benchCluster.endpoints().get(last));
         try (BackgroundWriter puts = new BackgroundWriter(leader)) {
+            TimedWait.pause(loadProfile.warmUpSeconds());
             puts.startCounting();
             long fromNanos = System.nanoTime();
             benchCluster.start(last, "--initial-cluster-state=existing");
+            TimedWait.until(
+                    "the new member listens",
+                    LIMIT_SECONDS,
+                    () -> isListening(benchCluster.endpoints().get(last)),
+                    isListening -> isListening);
             TimedWait.until(
                     "the new member has all keys",
                     LIMIT_SECONDS,
@@ -117,6 +125,17 @@ public final class NewMemberTrial implements Trial {
                 .memberAdd(MemberAddRequest.newBuilder()
                         .addAllPeerURLs(member.getPeerURLsList())
                         .build());
+    }
+
+    /// A channel of gRPC for each attempt would take CPU time from the member that starts.
+    private static boolean isListening(String endpoint) {
+        URI address = URI.create("http://" + endpoint);
+        try {
+            new Socket(address.getHost(), address.getPort()).close();
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /// The number of keys in the member's local state.
