@@ -344,6 +344,8 @@ class ModuleKeyspaceTest {
     @Test
     void aViewOnDiskIsReplacedOnceItsVersionsAreCompacted() {
         apply(ON_DISK.request("put a 1"));
+        // Empties the cache of versions.
+        restart();
         var old = store.keys(ON_DISK.number());
         apply(ON_DISK.request("put a 2"));
         compact(store.revision());

@@ -20,6 +20,9 @@ public record User(
     /// Followed by the name of a protocol: the user on whose behalf its clients act without a login.
     public static final String ANONYMOUS_PREFIX = "anonymous@";
 
+    /// Each lease of a state machine is charged to it.
+    private static final long ROOT_ACCOUNT = hashOf(ROOT);
+
     public User {
         roles = Collections.unmodifiableSortedSet(new TreeSet<>(roles));
     }
@@ -32,6 +35,10 @@ public record User(
     /// Returns the number with which the store marks the keys that are charged to the user of this name;
     /// never 0. It is a hash of the name, so it has a fixed length and needs no table.
     public static long account(String name) {
+        return name.equals(ROOT) ? ROOT_ACCOUNT : hashOf(name);
+    }
+
+    private static long hashOf(String name) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
             return new ByteReader(digest).readLong() | 1;

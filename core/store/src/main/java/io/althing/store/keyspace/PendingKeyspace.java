@@ -49,6 +49,9 @@ public final class PendingKeyspace {
     private boolean hasRepeats;
     private boolean hasDeletes;
 
+    /// The savepoint for all commands until the next change: most commands leave most keyspaces alone.
+    private @Nullable Runnable unchanged;
+
     /// @param revision that `start` is of
     public PendingKeyspace(
             KeyspaceState start,
@@ -95,6 +98,7 @@ public final class PendingKeyspace {
     /// @param at the revision that the command under way makes
     public void put(Bytes key, Bytes value, long lease, long at) {
         budget.put();
+        unchanged = null;
         var place = keys.place(key.array());
         KeyEntry old = place.entry();
         if (lease != 0 && budget.isEnforced()) {
@@ -158,6 +162,7 @@ public final class PendingKeyspace {
     /// Deletes a key that exists.
     public void delete(KeyEntry old, long at) {
         var key = Bytes.wrap(old.key());
+        unchanged = null;
         keys.remove(old.key());
         old.charge(accounts, number, -1);
         isPublished = false;
@@ -266,6 +271,9 @@ public final class PendingKeyspace {
         for (KeyChange keyChange : keyChanges) {
             ChangeRows.write(out, number, keyChange, place++, milestoneBefore(keyChange), scratch);
             hash.add(keyChange);
+            if (number != KeyspaceId.CLIENTS && !isResident) {
+                versionReader.written(keyChange.pair());
+            }
         }
         pending.add(new RevisionChanges(revision, keyChanges));
         current = new ArrayList<>(2);
@@ -283,6 +291,16 @@ public final class PendingKeyspace {
 
     /// Returns what takes back all changes of the command under way that come after this call.
     public Runnable savepoint() {
+        if (!current.isEmpty()) {
+            return newSavepoint();
+        }
+        if (unchanged == null) {
+            unchanged = newSavepoint();
+        }
+        return unchanged;
+    }
+
+    private Runnable newSavepoint() {
         var savedKeys = keys.publish();
         // Within a command the list only grows or is replaced, so it needs no copy.
         var savedChanges = current;

@@ -55,7 +55,7 @@ final class VersionCache {
     /// @return the version, or null if it is not cached
     @Nullable
     KeyValue find(Bytes key, long modRevision) {
-        int first = firstPlace(modRevision);
+        int first = firstPlace(key, modRevision);
         for (int place = first; place < first + WAYS; place++) {
             KeyValue there = places.get(place);
             if (there != null
@@ -71,7 +71,7 @@ final class VersionCache {
         if (version.value().length() > VALUE_BYTES_MAX) {
             return;
         }
-        int first = firstPlace(version.modRevision());
+        int first = firstPlace(version.key(), version.modRevision());
         int place = first;
         while (place < first + WAYS && places.get(place) != null) {
             place++;
@@ -98,7 +98,8 @@ final class VersionCache {
 
     /// Revisions come one after the other, and keys of one transaction share one: spread by a
     /// multiplicative hash, so that they do not evict each other.
-    private int firstPlace(long modRevision) {
-        return (int) ((modRevision * 0x9E3779B97F4A7C15L) >>> Long.SIZE - placesLog2) & -WAYS;
+    private int firstPlace(Bytes key, long modRevision) {
+        long version = modRevision + ((long) key.hashCode() << 20);
+        return (int) ((version * 0x9E3779B97F4A7C15L) >>> Long.SIZE - placesLog2) & -WAYS;
     }
 }

@@ -15,6 +15,9 @@ public final class VersionReader {
     /// From so many on they are read together and not cached: large reads are seldom repeated.
     private static final int MANY = 32;
 
+    /// Larger rows, such as most messages, would evict the small ones.
+    private static final int WRITTEN_BYTES_MAX = 512;
+
     private final Engine engine;
     private final int keyspace;
     private final VersionCache recent;
@@ -45,6 +48,13 @@ public final class VersionReader {
             pairs.add(version);
         }
         return pairs;
+    }
+
+    /// Caches a row that a module has written, if it is small: the next commands often read it.
+    void written(KeyValue version) {
+        if (!version.value().isEmpty() && version.value().length() <= WRITTEN_BYTES_MAX) {
+            recent.keep(version);
+        }
     }
 
     /// Reads one version for a command; null if it does not exist or is a deletion. A client's key is

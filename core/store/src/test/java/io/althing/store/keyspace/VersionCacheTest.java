@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class VersionCacheTest {
@@ -34,6 +35,15 @@ class VersionCacheTest {
             recent.keep(each);
             assertThat(isThere(each)).as("%d", i).isTrue();
         }
+    }
+
+    @Test
+    void versionsOfOneRevisionDoNotEvictEachOther() {
+        var versions = IntStream.range(0, 100)
+                .mapToObj(i -> version("key " + i, 7, 10))
+                .toList();
+        versions.forEach(recent::keep);
+        assertThat(versions).allMatch(this::isThere);
     }
 
     @Test
