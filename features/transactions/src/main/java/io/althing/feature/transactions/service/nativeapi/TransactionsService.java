@@ -38,6 +38,7 @@ import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
+import io.althing.platform.read.Consistency;
 import io.althing.store.auth.Caller;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -45,6 +46,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -202,35 +204,39 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
                         caller, reader -> new TransactionDescriptions(access, reader, caller).countOutcomes(request)));
     }
 
-    private CompletableFuture<TransactionDescription> describe(Caller caller, String id) {
-        return access.read(caller, reader -> new TransactionDescriptions(access, reader, caller).describe(id));
+    private CompletableFuture<TransactionDescription> describe(Caller caller, String id, Consistency consistency) {
+        return access.read(
+                caller, consistency, reader -> new TransactionDescriptions(access, reader, caller).describe(id));
     }
 
     @Override
     public void get(GetTransactionRequest request, StreamObserver<TransactionDescription> call) {
         String id = request.getId();
         if (request.getWaitMillis() <= 0) {
-            respond(call, caller -> describe(caller, id));
+            respond(call, caller -> describe(caller, id, Consistency.LINEARIZABLE));
             return;
         }
         Caller caller = AuthenticationInterceptor.currentCaller();
         var waiting = context.waitingCalls().movable(call, waitingCallMetrics);
-        Runnable respond = () -> describe(caller, id).whenComplete((description, failure) -> {
-            if (failure == null) {
-                waiting.onNext(description);
-            } else {
-                waiting.onError(GrpcErrors.of(failure));
-            }
-        });
-        waiting.setTimeout(Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), respond);
+        Consumer<Consistency> respond =
+                consistency -> describe(caller, id, consistency).whenComplete((description, failure) -> {
+                    if (failure == null) {
+                        waiting.onNext(description);
+                    } else {
+                        waiting.onError(GrpcErrors.of(failure));
+                    }
+                });
+        waiting.setTimeout(
+                Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), () -> respond.accept(Consistency.LINEARIZABLE));
+        // After this read, the member's own state has all that was committed before the call.
         access.read(caller, reader -> access.find(reader, caller, id)).whenComplete((found, failure) -> {
             if (failure != null || found.state().isOver()) {
-                respond.run();
+                respond.accept(failure == null ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE);
                 return;
             }
             access.follow(waiting, caller, TransactionAccess.toRead(found), id, log -> isOver(log.find(id)), isOver -> {
                 if (isOver) {
-                    respond.run();
+                    respond.accept(Consistency.SERIALIZABLE);
                 }
             });
         });

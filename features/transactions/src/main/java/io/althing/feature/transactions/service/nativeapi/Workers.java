@@ -81,6 +81,9 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
         synchronized (this) {
             waiting.computeIfAbsent(call.worker(), _ -> new ArrayDeque<>()).add(call);
             deliver(call.worker());
+            if (!waiting.containsKey(call.worker())) {
+                return call.outcome();
+            }
         }
         try {
             // A program that connects later has the other half for its work.
