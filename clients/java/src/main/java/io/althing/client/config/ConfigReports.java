@@ -31,6 +31,9 @@ final class ConfigReports {
     /// delay the release at the others.
     private static final long SPREAD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /// Until then, other programs may still wait for the release.
+    private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final Rpc rpc;
     private final Leases leases;
 
@@ -60,7 +63,7 @@ final class ConfigReports {
             lock.unlock();
         }
         if (report.getReleasesList().stream().allMatch(each -> each.getStatus() == ConfigStatus.APPLIED)) {
-            rpc.after(ThreadLocalRandom.current().nextLong(SPREAD_NANOS), this::sendNext);
+            rpc.after(ThreadLocalRandom.current().nextLong(FIRST_NANOS, SPREAD_NANOS), this::sendNext);
         } else {
             sendNext();
         }
