@@ -62,7 +62,7 @@ record BenchOptions(
 
           --peers P,...         etcd (as installed), etcd36 (built with Go), zookeeper, limit (a gRPC server that
                                 does nothing), or none (default: all that are installed);
-                                for messages kafka, kafka-unsynced and rocketmq, with --members 1
+                                for messages kafka, kafka-unsynced, and with --members 1 rocketmq
           --api A               what Althing's clients use: etcd (default) or zookeeper
           --workload W,...      requests to repeat; default put,get; known: %s
           --trial T,...         operations to measure once; without --workload only these run; known:

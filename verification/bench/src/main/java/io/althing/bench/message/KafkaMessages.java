@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -19,19 +18,20 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// Messages through Kafka's client with its default settings, such as `acks=all`.
+/// Messages through Kafka's client with its default settings, such as `acks=all`. The topic has one partition,
+/// with a replica on each broker.
 final class KafkaMessages implements MessageClient {
     private static final Duration POLL = Duration.ofMillis(200);
 
-    private final String endpoint;
+    private final String servers;
     private final KafkaProducer<byte[], byte[]> producer;
     private volatile boolean isOver;
     private @Nullable Thread consumer;
 
-    KafkaMessages(String endpoint) throws IOException {
-        this.endpoint = endpoint;
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", endpoint))) {
-            admin.createTopics(List.of(new NewTopic(TOPIC, Optional.of(1), Optional.empty())))
+    KafkaMessages(List<String> brokers) throws IOException {
+        this.servers = String.join(",", brokers);
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) brokers.size())))
                     .all()
                     .get();
         } catch (ExecutionException e) {
@@ -41,7 +41,7 @@ final class KafkaMessages implements MessageClient {
             throw new IOException("interrupted", e);
         }
         this.producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", endpoint), new ByteArraySerializer(), new ByteArraySerializer());
+                Map.of("bootstrap.servers", servers), new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     @Override
@@ -61,7 +61,7 @@ final class KafkaMessages implements MessageClient {
     public void receive(Consumer<byte[]> receiver) {
         consumer = Thread.ofPlatform().daemon().name("kafka consumer").start(() -> {
             try (KafkaConsumer<byte[], byte[]> messages = new KafkaConsumer<>(
-                    Map.of("bootstrap.servers", endpoint, "group.id", "bench", "auto.offset.reset", "earliest"),
+                    Map.of("bootstrap.servers", servers, "group.id", "bench", "auto.offset.reset", "earliest"),
                     new ByteArrayDeserializer(),
                     new ByteArrayDeserializer())) {
                 messages.subscribe(List.of(TOPIC));

@@ -11,7 +11,7 @@ interface MessageClient extends AutoCloseable {
 
     static MessageClient connect(BenchCluster benchCluster) throws IOException {
         return switch (benchCluster.api()) {
-            case KAFKA -> new KafkaMessages(benchCluster.endpoints().getFirst());
+            case KAFKA -> new KafkaMessages(benchCluster.endpoints());
             case ROCKETMQ -> new RocketMqMessages(benchCluster.endpoints().getLast());
             default -> SdkMessages.connect(benchCluster.endpoints());
         };

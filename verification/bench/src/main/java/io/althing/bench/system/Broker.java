@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A message broker whose jars Maven downloads. It runs as one node, and only trials with messages use it.
+/// A message broker whose jars Maven downloads. Only trials with messages use it.
 abstract class Broker implements ComparedSystem {
     private static final Pattern VERSION = Pattern.compile("<version>([0-9.]+)</version>");
     private static final int CONNECT_MILLIS = 1_000;

@@ -5,8 +5,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/// Kafka with the heap of its distribution, as controller and broker in one process.
+/// Kafka with the heap of its distribution. Each member is controller and broker in one process, and a write needs
+/// a majority of them in sync.
 public final class KafkaSystem extends Broker {
     private final boolean isSynced;
 
@@ -34,33 +37,46 @@ public final class KafkaSystem extends Broker {
 
     @Override
     public BenchCluster start(Path folder, int members) throws IOException {
-        List<Integer> ports = FreePorts.take(2);
-        String endpoint = "127.0.0.1:" + ports.getFirst();
-        String controller = "127.0.0.1:" + ports.getLast();
-        Path data = Files.createDirectories(folder.resolve("data"));
-        Files.writeString(data.resolve("meta.properties"), """
-            version=1
-            cluster.id=AAAAAAAAAAAAAAAAAAAAAQ
-            node.id=1
-            """);
-        Path settings = folder.resolve("server.properties");
-        Files.writeString(settings, """
+        List<String> addresses = FreePorts.take(2 * members).stream()
+                .map(port -> "127.0.0.1:" + port)
+                .toList();
+        String shared = sharedSettings(addresses.subList(members, 2 * members));
+        BenchCluster benchCluster = cluster(folder);
+        for (int id = 1; id <= members; id++) {
+            String endpoint = addresses.get(id - 1);
+            Path data = Files.createDirectories(folder.resolve("m" + id));
+            Files.writeString(data.resolve("meta.properties"), """
+                version=1
+                cluster.id=AAAAAAAAAAAAAAAAAAAAAQ
+                node.id=%s
+                """.formatted(id));
+            Path settings = folder.resolve("m" + id + ".properties");
+            Files.writeString(settings, shared + """
+                node.id=%s
+                listeners=PLAINTEXT://%s,CONTROLLER://%s
+                log.dirs=%s
+                """.formatted(id, endpoint, addresses.get(members + id - 1), data));
+            benchCluster.add(
+                    endpoint, java(List.of("-Xmx1g", "-Xms1g", "-XX:+UseG1GC", "kafka.Kafka", settings.toString())));
+        }
+        return benchCluster.awaitServing();
+    }
+
+    private String sharedSettings(List<String> controllers) {
+        int members = controllers.size();
+        String voters = IntStream.range(0, members)
+                .mapToObj(i -> (i + 1) + "@" + controllers.get(i))
+                .collect(Collectors.joining(","));
+        return """
             process.roles=broker,controller
-            node.id=1
-            controller.quorum.voters=1@%s
+            controller.quorum.voters=%s
             controller.listener.names=CONTROLLER
             listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT
-            listeners=PLAINTEXT://%s,CONTROLLER://%s
-            log.dirs=%s
-            offsets.topic.replication.factor=1
+            min.insync.replicas=%s
+            offsets.topic.replication.factor=%s
             offsets.topic.num.partitions=1
             group.initial.rebalance.delay.ms=0
             %s
-            """.formatted(
-                        controller, endpoint, controller, data, isSynced ? "log.flush.interval.messages=1" : ""));
-        BenchCluster benchCluster = cluster(folder);
-        benchCluster.add(
-                endpoint, java(List.of("-Xmx1g", "-Xms1g", "-XX:+UseG1GC", "kafka.Kafka", settings.toString())));
-        return benchCluster.awaitServing();
+            """.formatted(voters, members / 2 + 1, members, isSynced ? "log.flush.interval.messages=1" : "");
     }
 }
