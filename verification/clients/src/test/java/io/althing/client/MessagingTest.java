@@ -363,7 +363,7 @@ class MessagingTest {
     }
 
     @Test
-    void aConsumerThatStopsGivesBackWhatComesMeanwhile(TestInfo test) throws Exception {
+    void aConsumerThatStopsLeavesNewMessagesToOthers(TestInfo test) throws Exception {
         Topic topic = topic(test);
         var running = new CountDownLatch(1);
         var end = new CountDownLatch(1);
@@ -373,18 +373,16 @@ class MessagingTest {
         });
         topic.publish(NewMessage.of("a")).await();
         running.await();
+        Supplier<Integer> idle = () -> client.messagingAdmin()
+                .topic(topic.name())
+                .await()
+                .groups()
+                .getFirst()
+                .consumers();
+        Polling.await("the consumer waits for a message", LONG, () -> idle.get() == 1);
         Thread closing = Thread.ofPlatform().start(consumer::close);
         Polling.await("close waits for the handler", LONG, () -> closing.getState() == Thread.State.TIMED_WAITING);
-        Polling.await(
-                "the consumer waits for a message",
-                LONG,
-                () -> client.messagingAdmin()
-                                .topic(topic.name())
-                                .await()
-                                .groups()
-                                .getFirst()
-                                .consumers()
-                        == 1);
+        Polling.await("the consumer has withdrawn its credit", LONG, () -> idle.get() == 0);
 
         topic.publish(NewMessage.of("b")).await();
 

@@ -2,15 +2,24 @@ package io.althing.client.messaging;
 
 import io.althing.api.v1.Settlement;
 import io.althing.client.rpc.Rpc;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Passes the messages of a topic to a handler until it is closed. See [Topic#subscribe].
 public final class MessageConsumer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MessageConsumer.class.getName());
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /// The cluster refuses a longer time.
+    private static final Duration EXPIRY_MAX = Duration.ofDays(1);
+
+    /// @param connection see [MessageStream#connection]
+    private record Delivered(ReceivedMessage message, long connection) {}
 
     private final Rpc rpc;
     private final MessageHandler handler;
@@ -21,7 +30,9 @@ public final class MessageConsumer implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition idle = lock.newCondition();
-    private int running;
+    private final ConsumerWindow<Delivered> window;
+    private boolean isStarting;
+    private boolean isCheckScheduled;
     private boolean isStopping;
 
     MessageConsumer(
@@ -29,8 +40,15 @@ public final class MessageConsumer implements AutoCloseable {
         this.rpc = rpc;
         this.handler = handler;
         this.onClose = onClose;
-        this.stream = new MessageStream(rpc, topic, options, this::received);
-        stream.request(options.concurrency());
+        this.window = new ConsumerWindow<>(options.concurrency(), options.processingTime());
+        // The wait in this program does not shorten the time of the handler.
+        Duration expiry = options.processingTime().plusNanos(window.waitNanosMax());
+        this.stream = new MessageStream(
+                rpc,
+                topic,
+                expiry.compareTo(EXPIRY_MAX) > 0 ? options : options.processingTime(expiry),
+                this::received);
+        stream.request(window.grant());
     }
 
     MessageConsumer start() {
@@ -38,22 +56,94 @@ public final class MessageConsumer implements AutoCloseable {
         return this;
     }
 
-    private void received(ReceivedMessage message) {
+    private void received(List<ReceivedMessage> messages) {
         long connection = stream.connection();
+        long nowNanos = System.nanoTime();
         lock.lock();
         try {
+            messages.forEach(message -> window.add(new Delivered(message, connection), nowNanos));
             if (isStopping) {
-                stream.giveBack(message, connection);
-                return;
+                giveBackWaiting();
             }
-            running++;
         } finally {
             lock.unlock();
         }
-        rpc.callbacks().execute(() -> process(message, connection));
+        startHandlers();
     }
 
-    private void process(ReceivedMessage message, long connection) {
+    /// One thread at a time starts handlers, so an executor that runs them directly causes no recursion.
+    private void startHandlers() {
+        Delivered next = next(false);
+        try {
+            for (; next != null; next = next(true)) {
+                Delivered delivered = next;
+                long queuedNanos = System.nanoTime();
+                rpc.callbacks().execute(() -> process(delivered, queuedNanos));
+            }
+        } finally {
+            if (next != null) {
+                lock.lock();
+                isStarting = false;
+                lock.unlock();
+            }
+        }
+    }
+
+    /// @param isStarter whether this thread got the last message, too
+    private @Nullable Delivered next(boolean isStarter) {
+        lock.lock();
+        try {
+            Delivered next = null;
+            if (isStarter || !isStarting) {
+                next = window.start();
+                isStarting = next != null;
+            }
+            scheduleCheck();
+            return next;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void scheduleCheck() {
+        if (window.hasWaiting() && !isCheckScheduled && !rpc.isClosed()) {
+            isCheckScheduled = true;
+            rpc.after(window.nanosUntilOverdue(System.nanoTime()), this::checkWaiting);
+        }
+    }
+
+    private void checkWaiting() {
+        lock.lock();
+        try {
+            isCheckScheduled = false;
+            if (window.nanosUntilOverdue(System.nanoTime()) <= 0) {
+                giveBackWaiting();
+                stream.request(window.grant());
+            }
+            scheduleCheck();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// The credit goes first, or the messages would return to this consumer.
+    private void giveBackWaiting() {
+        stream.withdrawCredit();
+        window.reset().forEach(each -> stream.giveBack(each.message(), each.connection()));
+        stream.flush();
+    }
+
+    /// @param queuedNanos a busy executor counts as a slow handler
+    private void process(Delivered delivered, long queuedNanos) {
+        ReceivedMessage message = delivered.message();
+        if (delivered.connection() != stream.connection()) {
+            // The cluster delivers it again, and after that the next one with its order key.
+            end(message, () -> {
+                window.skipped();
+                stream.giveBack(message, delivered.connection());
+            });
+            return;
+        }
         long startNanos = System.nanoTime();
         Settlement.Outcome outcome = Settlement.Outcome.REJECTED;
         try {
@@ -67,15 +157,28 @@ public final class MessageConsumer implements AutoCloseable {
                     "message " + message + " failed at attempt " + message.attempt() + " and is delivered again",
                     e);
         } finally {
-            lock.lock();
-            try {
-                running--;
-                stream.settle(message, connection, outcome, startNanos, isStopping ? 0 : 1);
-                idle.signalAll();
-            } finally {
-                lock.unlock();
-            }
+            Settlement.Outcome result = outcome;
+            end(message, () -> {
+                window.finished(System.nanoTime() - queuedNanos, message.attempt() <= 1);
+                stream.settle(message, delivered.connection(), result, startNanos);
+            });
         }
+    }
+
+    private void end(ReceivedMessage message, Runnable settle) {
+        lock.lock();
+        try {
+            settle.run();
+            stream.requestSoon(isStopping ? 0 : window.grant(), window.size());
+            if (!message.orderKey().isEmpty() && !window.hasWaiting()) {
+                // The next message with this key may wait for the acknowledgement.
+                stream.flush();
+            }
+            idle.signalAll();
+        } finally {
+            lock.unlock();
+        }
+        startHandlers();
     }
 
     /// Returns whether the cluster sends messages to this program.
@@ -83,8 +186,8 @@ public final class MessageConsumer implements AutoCloseable {
         return stream.isConnected();
     }
 
-    /// Accepts no further messages, and waits up to 30 s for those that are being processed. The cluster
-    /// delivers what is left to other consumers.
+    /// Accepts no further messages, gives back those that no handler has begun, and waits up to 30 s for those that
+    /// are being processed. The cluster delivers what is left to other consumers.
     @Override
     public void close() {
         boolean isInterrupted = false;
@@ -92,7 +195,8 @@ public final class MessageConsumer implements AutoCloseable {
         lock.lock();
         try {
             isStopping = true;
-            while (running > 0 && remainingNanos > 0 && !isInterrupted) {
+            giveBackWaiting();
+            while (window.running() > 0 && remainingNanos > 0 && !isInterrupted) {
                 try {
                     remainingNanos = idle.awaitNanos(remainingNanos);
                 } catch (InterruptedException e) {

@@ -28,7 +28,8 @@ final class MessagePublisher implements Flow.Publisher<ReceivedMessage> {
     private final class Subscription implements Flow.Subscription {
         private final Flow.Subscriber<? super ReceivedMessage> subscriber;
         private final SequentialExecutor executor = new SequentialExecutor(rpc.callbacks());
-        private final MessageStream stream = new MessageStream(rpc, topic, options, this::received);
+        private final MessageStream stream =
+                new MessageStream(rpc, topic, options, all -> all.forEach(this::received));
         private volatile boolean isCancelled;
 
         Subscription(Flow.Subscriber<? super ReceivedMessage> subscriber) {
@@ -49,6 +50,7 @@ final class MessagePublisher implements Flow.Publisher<ReceivedMessage> {
             executor.execute(() -> {
                 if (isCancelled) {
                     stream.giveBack(message, connection);
+                    stream.flush();
                 } else {
                     process(message, connection);
                 }
@@ -62,7 +64,8 @@ final class MessagePublisher implements Flow.Publisher<ReceivedMessage> {
                 subscriber.onNext(message);
                 outcome = Settlement.Outcome.ACKNOWLEDGED;
             } finally {
-                stream.settle(message, connection, outcome, startNanos, 0);
+                stream.settle(message, connection, outcome, startNanos);
+                stream.flush();
             }
         }
 

@@ -9,6 +9,8 @@ import io.althing.client.rpc.CallMeter;
 import io.althing.client.rpc.ReconnectingStream;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
@@ -18,17 +20,25 @@ final class MessageStream implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MessageStream.class.getName());
     static final long DELAY_OF_GROUP = -1;
 
+    /// How long a settlement waits for others to share a request and a log entry with.
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final Rpc rpc;
     private final CallMeter meter;
     private final String topic;
     private final ConsumerOptions options;
-    private final Consumer<ReceivedMessage> receiver;
+    private final Consumer<List<ReceivedMessage>> receiver;
     private final ReconnectingStream<ConsumeRequest, ConsumeResponse> stream;
 
     /// Guards the fields below, and the sending side of the stream.
     private final ReentrantLock lock = new ReentrantLock();
 
+    /// The credit, with what is unsent: the next member is told all of it in its first request.
     private long messages;
+
     private long bytes;
+    private UnsentChanges unsent = new UnsentChanges();
+    private boolean isFlushScheduled;
     private boolean isClosed;
 
     /// Grows when a connection ends: handles are those of one connection.
@@ -41,7 +51,8 @@ final class MessageStream implements AutoCloseable {
     private String refusal = "";
 
     /// @param receiver called on a network thread: it must not block
-    MessageStream(Rpc rpc, String topic, ConsumerOptions options, Consumer<ReceivedMessage> receiver) {
+    MessageStream(Rpc rpc, String topic, ConsumerOptions options, Consumer<List<ReceivedMessage>> receiver) {
+        this.rpc = rpc;
         this.meter = rpc.meter();
         this.topic = topic;
         this.options = options;
@@ -56,19 +67,62 @@ final class MessageStream implements AutoCloseable {
 
     /// Lets the cluster send more messages.
     void request(long count) {
-        change(count, 0, ConsumeRequest.newBuilder());
+        requestSoon(count, 0);
     }
 
-    private void change(long moreMessages, long moreBytes, ConsumeRequest.Builder request) {
+    /// Lets the cluster send more messages. That and the settlements wait a moment for further ones, as long as the
+    /// cluster has most of the credit.
+    ///
+    /// @param window how many messages the consumer has or asks for in all
+    void requestSoon(long count, long window) {
         lock.lock();
         try {
-            // Credit is told to the next member, too, in its first request.
-            addCredit(moreMessages, moreBytes);
-            if (isConnected) {
-                stream.send(request.setMoreMessages((int) moreMessages)
-                        .setMoreBytes(moreBytes)
-                        .build());
+            addCredit(count, 0);
+            unsent.addCredit(count, 0);
+            if (unsent.isUrgent(window, options.maxBytes())) {
+                flush();
+            } else if (!isFlushScheduled) {
+                isFlushScheduled = true;
+                rpc.after(LINGER_NANOS, this::lingered);
             }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void lingered() {
+        lock.lock();
+        try {
+            isFlushScheduled = false;
+            flush();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Sends the settlements and the credit that have not been sent.
+    void flush() {
+        lock.lock();
+        try {
+            UnsentChanges changes = unsent;
+            unsent = new UnsentChanges();
+            if (isConnected && !changes.isEmpty()) {
+                stream.send(changes.toRequest());
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Tells the cluster to send no more messages. Those in transit still arrive.
+    void withdrawCredit() {
+        lock.lock();
+        try {
+            flush();
+            if (isConnected && messages > 0) {
+                stream.send(ConsumeRequest.newBuilder().setMoreMessages(-1).build());
+            }
+            addCredit(-messages, 0);
         } finally {
             lock.unlock();
         }
@@ -83,35 +137,36 @@ final class MessageStream implements AutoCloseable {
         }
     }
 
-    /// Reports the end of a message, which gives back the credit for its size.
+    /// Notes the end of a message, which gives back the credit for its size. A request or [#flush] has to follow.
     ///
     /// @param from [#connection] when it came
     /// @param startNanos when its processing began
-    void settle(ReceivedMessage message, long from, Settlement.Outcome outcome, long startNanos, int moreMessages) {
+    void settle(ReceivedMessage message, long from, Settlement.Outcome outcome, long startNanos) {
         CallMeter.Result result =
                 outcome == Settlement.Outcome.ACKNOWLEDGED ? CallMeter.Result.OK : CallMeter.Result.FAILED;
         meter.processed(topic, options.group(), result, System.nanoTime() - startNanos);
-        settle(message, from, outcome, moreMessages);
+        settle(message, from, outcome);
     }
 
-    /// Returns a message that was not processed, so that another consumer gets it at once.
+    /// Notes that a message was not processed, so that another consumer gets it at once. A request or [#flush] has
+    /// to follow.
     ///
     /// @param from [#connection] when it came
     void giveBack(ReceivedMessage message, long from) {
-        settle(message, from, Settlement.Outcome.GIVEN_BACK, 0);
+        settle(message, from, Settlement.Outcome.GIVEN_BACK);
     }
 
-    private void settle(ReceivedMessage message, long from, Settlement.Outcome outcome, int moreMessages) {
-        ConsumeRequest.Builder request = ConsumeRequest.newBuilder();
+    private void settle(ReceivedMessage message, long from, Settlement.Outcome outcome) {
         lock.lock();
         try {
             if (from == connection) {
-                request.addSettle(Settlement.newBuilder()
-                        .addHandles(message.handle())
-                        .setOutcome(outcome)
-                        .setDelayMillis(DELAY_OF_GROUP));
+                unsent.settle(message.handle(), outcome);
             }
-            change(moreMessages, message.sizeBytes(), request);
+            addCredit(0, message.sizeBytes());
+            unsent.addCredit(0, message.sizeBytes());
+            if (unsent.isFull()) {
+                flush();
+            }
         } finally {
             lock.unlock();
         }
@@ -139,6 +194,7 @@ final class MessageStream implements AutoCloseable {
     public void close() {
         lock.lock();
         try {
+            flush();
             addCredit(-messages, -bytes);
             isClosed = true;
         } finally {
@@ -153,12 +209,13 @@ final class MessageStream implements AutoCloseable {
             lock.lock();
             try {
                 isConnected = true;
+                unsent = new UnsentChanges();
                 return ConsumeRequest.newBuilder()
                         .setTopic(topic)
                         .setGroup(options.group())
                         .setFilter(options.filter())
                         .setExpiresAfterMillis(options.processingTime().toMillis())
-                        .setMoreMessages((int) Math.min(Integer.MAX_VALUE, Math.max(0, messages)))
+                        .setMoreMessages((int) Math.min(Integer.MAX_VALUE, messages))
                         .setMoreBytes(Math.max(0, bytes))
                         .build();
             } finally {
@@ -169,17 +226,22 @@ final class MessageStream implements AutoCloseable {
         @Override
         public void received(ConsumeResponse response) {
             refusedFor("");
-            for (io.althing.api.v1.ReceivedMessage wire : response.getMessagesList()) {
-                ReceivedMessage message = new ReceivedMessage(topic, wire);
-                lock.lock();
-                try {
-                    addCredit(-1, -message.sizeBytes());
-                } finally {
-                    lock.unlock();
-                }
+            List<ReceivedMessage> received = response.getMessagesList().stream()
+                    .map(wire -> new ReceivedMessage(topic, wire))
+                    .toList();
+            long sizeBytes = 0;
+            for (ReceivedMessage message : received) {
+                sizeBytes += message.sizeBytes();
                 meter.received(topic, options.group(), message.attempt(), lagMillis(message));
-                receiver.accept(message);
             }
+            lock.lock();
+            try {
+                // They may have been in transit when their credit was withdrawn.
+                addCredit(-Math.min(messages, received.size()), -sizeBytes);
+            } finally {
+                lock.unlock();
+            }
+            receiver.accept(received);
         }
 
         private long lagMillis(ReceivedMessage message) {

@@ -3,7 +3,6 @@ package io.althing.bench.message;
 import io.althing.bench.client.TimedWait;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
-import io.althing.client.messaging.ConsumerOptions;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.Topic;
 import io.althing.client.messaging.TopicSettings;
@@ -13,14 +12,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/// Messages through Althing's SDK.
+/// Messages through Althing's SDK. The consumer has the default options.
 final class SdkMessages implements MessageClient {
     private static final double SERVE_SECONDS = 60;
-
-    /// How many messages the consumer may have before it acknowledges one. Credit needs three round trips to
-    /// return, so it is more than three times the number of producers. Kafka's consumer fetches 1 MiB for each
-    /// partition ahead.
-    private static final int CONCURRENCY = 4_000;
 
     /// As Kafka's: on a busy machine new JVMs respond slowly.
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -72,8 +66,7 @@ final class SdkMessages implements MessageClient {
 
     @Override
     public void receive(Consumer<byte[]> receiver) {
-        topic.subscribe(
-                ConsumerOptions.of("bench").concurrency(CONCURRENCY), message -> receiver.accept(message.body()));
+        topic.subscribe("bench", message -> receiver.accept(message.body()));
     }
 
     @Override

@@ -91,7 +91,20 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     }
 
     @Override
-    public synchronized void onNext(ConsumeRequest request) {
+    public void onNext(ConsumeRequest request) {
+        if (request.getMoreMessages() < 0) {
+            withdrawCredit().complete(null);
+        }
+        receive(request);
+    }
+
+    /// Returns what ends the request that waits for messages.
+    private synchronized CompletableFuture<Void> withdrawCredit() {
+        messages = 0;
+        return abandoned;
+    }
+
+    private synchronized void receive(ConsumeRequest request) {
         if (isOver) {
             return;
         }
@@ -216,7 +229,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         }
         if (delivery != null) {
             for (Delivery.Received each : delivery.messages()) {
-                messages--;
+                // The credit may have been withdrawn meanwhile.
+                messages = Math.max(0, messages - 1);
                 bytes -= each.message().message().body().length();
             }
             isIdle = false;

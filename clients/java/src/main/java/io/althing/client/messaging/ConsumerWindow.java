@@ -1,0 +1,121 @@
+package io.althing.client.messaging;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/// Decides how many messages a consumer asks for, and when their handlers begin.
+///
+/// Credit needs some round trips to become messages again. So besides one message for each handler, the consumer
+/// prefetches as many as its handlers finish in a tenth of [#waitNanosMax]. That number moves by one with each
+/// finished message, so it can double with each round trip.
+///
+/// Not thread-safe.
+///
+/// @param <M> type of the messages
+final class ConsumerWindow<M> {
+    private static final int PREFETCH_MAX = 4_000;
+    private static final Duration WAIT_MAX = Duration.ofSeconds(1);
+
+    /// The weight of the latest duration in the mean.
+    private static final double WEIGHT = 1.0 / 16;
+
+    private record Waiting<M>(M message, long arrivedNanos) {}
+
+    private final int concurrency;
+    private final long waitNanosMax;
+    private final Queue<Waiting<M>> waiting = new ArrayDeque<>();
+    private int running;
+    private int prefetch;
+
+    /// How many messages the cluster may still send.
+    private long credit;
+
+    private double meanNanos = Double.NaN;
+
+    ConsumerWindow(int concurrency, Duration processingTime) {
+        Duration tenth = processingTime.dividedBy(10);
+        this.concurrency = concurrency;
+        this.waitNanosMax = (tenth.compareTo(WAIT_MAX) < 0 ? tenth : WAIT_MAX).toNanos();
+    }
+
+    /// A message that has waited so long for a handler is overdue: other consumers have to get it.
+    long waitNanosMax() {
+        return waitNanosMax;
+    }
+
+    /// Returns how many messages may be running, waiting or asked for.
+    long size() {
+        return (long) concurrency + prefetch;
+    }
+
+    int running() {
+        return running;
+    }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    /// Returns the credit to send to the cluster now.
+    int grant() {
+        int more = (int) Math.min(Integer.MAX_VALUE, Math.max(0, size() - running - waiting.size() - credit));
+        credit += more;
+        return more;
+    }
+
+    void add(M message, long nowNanos) {
+        // It may have been in transit at a reset.
+        credit = Math.max(0, credit - 1);
+        waiting.add(new Waiting<>(message, nowNanos));
+    }
+
+    /// Returns the message whose handler begins now; null if all handlers are busy or no message waits.
+    @Nullable
+    M start() {
+        if (running == concurrency || waiting.isEmpty()) {
+            return null;
+        }
+        running++;
+        return waiting.remove().message();
+    }
+
+    /// A handler has returned.
+    ///
+    /// @param isFirstAttempt other messages earn no credit: one of them may have ended the last consumer, and all
+    ///     that are prefetched with it would lose an attempt again
+    void finished(long durationNanos, boolean isFirstAttempt) {
+        running--;
+        meanNanos = Double.isNaN(meanNanos) ? durationNanos : meanNanos + WEIGHT * (durationNanos - meanNanos);
+        double wanted = Math.min(PREFETCH_MAX, waitNanosMax / 10.0 * concurrency / Math.max(1, meanNanos));
+        if (prefetch > wanted) {
+            prefetch--;
+        } else if (prefetch + 1 <= wanted && isFirstAttempt) {
+            prefetch++;
+        }
+    }
+
+    /// A message was started but not processed, which says nothing about the handler.
+    void skipped() {
+        running--;
+    }
+
+    /// Returns the time that the oldest message may still wait; [Long#MAX_VALUE] if none waits.
+    long nanosUntilOverdue(long nowNanos) {
+        Waiting<M> oldest = waiting.peek();
+        return oldest == null ? Long.MAX_VALUE : waitNanosMax - (nowNanos - oldest.arrivedNanos());
+    }
+
+    /// Begins again without prefetch. The caller withdraws the credit at the cluster.
+    ///
+    /// @return the messages that waited, to be given back
+    List<M> reset() {
+        List<M> messages = waiting.stream().map(Waiting::message).toList();
+        waiting.clear();
+        prefetch = 0;
+        credit = 0;
+        return messages;
+    }
+}

@@ -1,0 +1,49 @@
+package io.althing.client.messaging;
+
+import io.althing.api.v1.ConsumeRequest;
+import io.althing.api.v1.Settlement;
+import java.util.EnumMap;
+import java.util.Map;
+
+/// Collects the settlements and the credit of a consumer for one request. Not thread-safe.
+final class UnsentChanges {
+    /// The cluster accepts no more in one settlement.
+    private static final int HANDLES_MAX = 1_000;
+
+    private final Map<Settlement.Outcome, Settlement.Builder> settlements = new EnumMap<>(Settlement.Outcome.class);
+    private int handles;
+    private long messages;
+    private long bytes;
+
+    void settle(String handle, Settlement.Outcome outcome) {
+        settlements.computeIfAbsent(outcome, each -> Settlement.newBuilder()).addHandles(handle);
+        handles++;
+    }
+
+    void addCredit(long moreMessages, long moreBytes) {
+        messages += moreMessages;
+        bytes += moreBytes;
+    }
+
+    boolean isEmpty() {
+        return handles == 0 && messages == 0 && bytes == 0;
+    }
+
+    boolean isFull() {
+        return handles >= HANDLES_MAX;
+    }
+
+    /// Whether the cluster lacks a quarter of a consumer's credit, which would soon slow it down.
+    boolean isUrgent(long windowMessages, long windowBytes) {
+        return 4 * messages >= windowMessages || 4 * bytes >= windowBytes;
+    }
+
+    ConsumeRequest toRequest() {
+        ConsumeRequest.Builder request = ConsumeRequest.newBuilder()
+                .setMoreMessages((int) Math.min(Integer.MAX_VALUE, messages))
+                .setMoreBytes(bytes);
+        settlements.forEach((outcome, settlement) ->
+                request.addSettle(settlement.setOutcome(outcome).setDelayMillis(MessageStream.DELAY_OF_GROUP)));
+        return request.build();
+    }
+}

@@ -1,0 +1,91 @@
+package io.althing.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.client.messaging.ConsumerOptions;
+import io.althing.client.messaging.MessageConsumer;
+import io.althing.client.messaging.NewMessage;
+import io.althing.client.messaging.ReceivedMessage;
+import io.althing.client.messaging.SubscriptionState;
+import io.althing.client.messaging.Topic;
+import io.althing.client.messaging.TopicSettings;
+import io.althing.testkit.AlthingTest;
+import io.althing.testkit.process.Polling;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// A consumer with one handler that was fast, and then hangs.
+@AlthingTest
+@Timeout(120)
+class PrefetchTest {
+    private static final Duration LONG = Duration.ofSeconds(50);
+    private static final String GROUP = "mail";
+
+    private final CountDownLatch isHanging = new CountDownLatch(1);
+    private final CountDownLatch isOver = new CountDownLatch(1);
+
+    @AfterEach
+    void releaseHandler() {
+        isOver.countDown();
+    }
+
+    private static SubscriptionState state(Althing client, Topic topic) {
+        return client.messagingAdmin().topic(topic.name()).await().groups().getFirst();
+    }
+
+    /// Returns a consumer that has got "b" and "c" while its handler hangs at "a".
+    private MessageConsumer hangingConsumer(Althing client, Topic topic) throws InterruptedException {
+        client.messagingAdmin().create(TopicSettings.of(topic.name())).await();
+        int count = 200;
+        var fast = new CountDownLatch(count);
+        var consumer = topic.subscribe(ConsumerOptions.of(GROUP).concurrency(1), message -> {
+            fast.countDown();
+            if (!message.text().isEmpty()) {
+                isHanging.countDown();
+                isOver.await();
+            }
+        });
+        topic.publish(Collections.nCopies(count, NewMessage.of("")).toArray(NewMessage[]::new))
+                .await();
+        fast.await();
+        topic.publish(NewMessage.of("a"), NewMessage.of("b"), NewMessage.of("c"))
+                .await();
+        isHanging.await();
+        Polling.await("the consumer prefetches", LONG, () -> state(client, topic).waiting() == 0);
+        return consumer;
+    }
+
+    private static void assertOthersGetTheRestAsAFirstAttempt(Topic topic) {
+        List<ReceivedMessage> taken = new ArrayList<>();
+        while (taken.size() < 2) {
+            taken.addAll(topic.take(GROUP, 10, LONG).await());
+        }
+        assertThat(taken).extracting(each -> each.text() + each.attempt()).containsExactly("b1", "c1");
+    }
+
+    @Test
+    void messagesThatWaitForTooLongGoToOthers(Althing client) throws InterruptedException {
+        Topic topic = client.topic("overdue");
+        try (var _ = hangingConsumer(client, topic)) {
+            assertOthersGetTheRestAsAFirstAttempt(topic);
+            assertThat(state(client, topic).consumers()).isZero();
+            isOver.countDown();
+        }
+    }
+
+    @Test
+    void aConsumerThatStopsGivesBackWhatWaits(Althing client) throws InterruptedException {
+        Topic topic = client.topic("closed");
+        Thread closing = Thread.ofPlatform().start(hangingConsumer(client, topic)::close);
+        Polling.await("close waits for the handler", LONG, () -> closing.getState() == Thread.State.TIMED_WAITING);
+        isOver.countDown();
+        closing.join();
+        assertOthersGetTheRestAsAFirstAttempt(topic);
+    }
+}
