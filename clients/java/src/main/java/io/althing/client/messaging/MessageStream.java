@@ -21,7 +21,7 @@ final class MessageStream implements AutoCloseable {
     static final long DELAY_OF_GROUP = -1;
 
     /// How long a settlement waits for others to share a request and a log entry with.
-    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final Rpc rpc;
     private final CallMeter meter;

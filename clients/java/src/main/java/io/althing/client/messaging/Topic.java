@@ -9,6 +9,7 @@ import io.althing.api.v1.PublishResponse;
 import io.althing.api.v1.SettleRequest;
 import io.althing.api.v1.Settlement;
 import io.althing.api.v1.TakeRequest;
+import io.althing.api.v1.TopicMessage;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Flow;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Sends messages to one topic, and consumes them.
 ///
@@ -50,22 +52,20 @@ public final class Topic {
 
     /// Sends messages: all of them or none, and once even if the request has to be repeated.
     ///
+    /// While a request for this topic is under way, the call waits up to 5 ms for its response, and shares the next
+    /// request with other calls. It is not refused because of their messages.
+    ///
     /// @param messages 1 to 1,000, together at most 1,000,000 bytes
     /// @return the offsets, in their order; empty if the request had to be repeated
     public Answer<List<Long>> publish(NewMessage... messages) {
-        return publish(
-                0,
-                List.of(messages),
-                response -> response.getPositionsList().stream()
-                        .map(each -> each.getOffset())
-                        .toList());
+        List<TopicMessage> wire = Stream.of(messages).map(NewMessage::toWire).toList();
+        return new Answer<>(topics.batches().publish(name, wire), rpc().callbacks());
     }
 
     /// Sends a message that is delivered at a time, at most a year from now.
     public Answer<ScheduledMessage> publishAt(Instant time, NewMessage message) {
-        return publish(
-                time.toEpochMilli(),
-                List.of(message),
+        return send(
+                topics.request(name, List.of(message)).toBuilder().setDeliverAtMillis(time.toEpochMilli()),
                 response -> new ScheduledMessage(
                         response.getDeliverAtMillis() == 0 ? time : Instant.ofEpochMilli(response.getDeliverAtMillis()),
                         response.getScheduled()));
@@ -76,25 +76,23 @@ public final class Topic {
     ///
     /// @param queue from 0; refused if the topic has no such queue
     public Answer<List<Long>> publishTo(int queue, List<NewMessage> messages) {
-        PublishRequest request =
-                topics.request(name, messages).toBuilder().setQueue(queue).build();
+        return send(topics.request(name, messages).toBuilder().setQueue(queue), Topic::offsets);
+    }
+
+    /// Sends a request that no other call shares.
+    private <T> Answer<T> send(PublishRequest.Builder builder, Function<PublishResponse, T> result) {
+        PublishRequest request = builder.build();
+        topics.batches().flush(name);
         return rpc().ask(MessagingGrpc.getPublishMethod(), request, RetryMode.DEDUPLICATED, response -> {
-            rpc().meter().sent(name, messages.size());
-            return response.getPositionsList().stream()
-                    .map(each -> each.getOffset())
-                    .toList();
+            rpc().meter().sent(name, request.getMessagesCount());
+            return result.apply(response);
         });
     }
 
-    private <T> Answer<T> publish(
-            long deliverAtMillis, List<NewMessage> messages, Function<PublishResponse, T> result) {
-        PublishRequest request = topics.request(name, messages).toBuilder()
-                .setDeliverAtMillis(deliverAtMillis)
-                .build();
-        return rpc().ask(MessagingGrpc.getPublishMethod(), request, RetryMode.DEDUPLICATED, response -> {
-            rpc().meter().sent(name, messages.size());
-            return result.apply(response);
-        });
+    static List<Long> offsets(PublishResponse response) {
+        return response.getPositionsList().stream()
+                .map(each -> each.getOffset())
+                .toList();
     }
 
     /// Deletes a message before its time.

@@ -1,31 +1,69 @@
 package io.althing.client.messaging;
 
+import io.althing.api.v1.MessagingGrpc;
 import io.althing.api.v1.PublishRequest;
+import io.althing.api.v1.TopicMessage;
+import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// What the topics of one client share: the numbers of requests, and consumers to close.
+/// What the topics of one client share: the numbers of requests, messages to send, and consumers to close.
 public final class Topics implements AutoCloseable {
     /// The cluster knows only the latest 1,000 requests of a producer. With a new name after fewer ones, no
     /// request is ever too old.
     private static final int REQUESTS_OF_PRODUCER = 500;
 
+    /// How long a call of `publish` waits at most for others to share a request with.
+    private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final Rpc rpc;
+    private final PublishBatches batches;
     private final AtomicLong requests = new AtomicLong();
     private @Nullable String producer;
     private final Set<MessageConsumer> consumers = ConcurrentHashMap.newKeySet();
 
     public Topics(Rpc rpc) {
         this.rpc = rpc;
+        this.batches = new PublishBatches(this::send, task -> rpc.after(LINGER_NANOS, task));
     }
 
     Rpc rpc() {
         return rpc;
+    }
+
+    PublishBatches batches() {
+        return batches;
+    }
+
+    private CompletableFuture<List<Long>> send(String topic, List<TopicMessage> messages, Runnable repeated) {
+        CompletableFuture<List<Long>> offsets = new CompletableFuture<>();
+        rpc.ask(
+                        MessagingGrpc.getPublishMethod(),
+                        numbered(topic, messages),
+                        request -> {
+                            repeated.run();
+                            return request;
+                        },
+                        RetryMode.DEDUPLICATED,
+                        response -> {
+                            rpc.meter().sent(topic, messages.size());
+                            return Topic.offsets(response);
+                        })
+                .directly((value, failure) -> {
+                    if (failure == null) {
+                        offsets.complete(value);
+                    } else {
+                        offsets.completeExceptionally(failure);
+                    }
+                });
+        return offsets;
     }
 
     public Topic topic(String name) {
@@ -34,10 +72,14 @@ public final class Topics implements AutoCloseable {
 
     /// Returns a request to send messages. The cluster recognises it if it is repeated.
     public PublishRequest request(String topic, List<NewMessage> messages) {
+        return numbered(topic, messages.stream().map(NewMessage::toWire).toList());
+    }
+
+    private PublishRequest numbered(String topic, List<TopicMessage> messages) {
         long number = requests.getAndIncrement();
         return PublishRequest.newBuilder()
                 .setTopic(topic)
-                .addAllMessages(messages.stream().map(NewMessage::toWire).toList())
+                .addAllMessages(messages)
                 .setProducer(producer() + "-" + number / REQUESTS_OF_PRODUCER)
                 .setSequence(number % REQUESTS_OF_PRODUCER)
                 .build();

@@ -34,7 +34,7 @@ final class ConsumerMeters {
                 .tags(tags)
                 .register(registry);
         Gauge.builder("althing.client.messages.credit", messages, AtomicLong::get)
-                .description("messages that consumers can accept now; 0 if all handlers are busy")
+                .description("messages that consumers can accept now; 0 if they are full")
                 .tags(tags)
                 .register(registry);
         Gauge.builder("althing.client.messages.credit.bytes", bytes, AtomicLong::get)

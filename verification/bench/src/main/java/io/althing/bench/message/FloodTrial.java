@@ -73,7 +73,10 @@ public final class FloodTrial implements Trial {
         return new Flood(
                 name,
                 outstanding,
-                client -> client.topic(TOPIC).publish(NewMessage.of(body)).future());
+                // The SDK would join calls of publish into few requests.
+                client -> client.topic(TOPIC)
+                        .publishTo(0, List.of(NewMessage.of(body)))
+                        .future());
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.althing.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.client.error.InvalidRequestException;
 import io.althing.client.messaging.ConsumerOptions;
 import io.althing.client.messaging.MessageConsumer;
 import io.althing.client.messaging.NewMessage;
@@ -16,14 +18,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A consumer with one handler that was fast, and then hangs.
+/// What the SDK does by itself for a high rate of messages: it prefetches them, and joins calls that send them.
 @AlthingTest
 @Timeout(120)
-class PrefetchTest {
+class MessageFlowTest {
     private static final Duration LONG = Duration.ofSeconds(50);
     private static final String GROUP = "mail";
 
@@ -39,7 +43,7 @@ class PrefetchTest {
         return client.messagingAdmin().topic(topic.name()).await().groups().getFirst();
     }
 
-    /// Returns a consumer that has got "b" and "c" while its handler hangs at "a".
+    /// Returns a consumer with one handler that was fast. It has got "b" and "c" while that hangs at "a".
     private MessageConsumer hangingConsumer(Althing client, Topic topic) throws InterruptedException {
         client.messagingAdmin().create(TopicSettings.of(topic.name())).await();
         int count = 200;
@@ -87,5 +91,23 @@ class PrefetchTest {
         isOver.countDown();
         closing.join();
         assertOthersGetTheRestAsAFirstAttempt(topic);
+    }
+
+    @Test
+    void aRefusedMessageFailsNoCallThatIsOutstandingWithIt(Althing client) {
+        client.messagingAdmin().create(TopicSettings.of("joined")).await();
+        Topic topic = client.topic("joined");
+        var calls = IntStream.range(0, 20)
+                .mapToObj(i -> topic.publish(NewMessage.of("m" + i).tag("t".repeat(i == 10 ? 200 : 1))))
+                .toList();
+
+        assertThatThrownBy(calls.get(10)::await).isInstanceOf(InvalidRequestException.class);
+        var offsets = IntStream.range(0, 20)
+                .filter(i -> i != 10)
+                .boxed()
+                .collect(Collectors.toMap(i -> calls.get(i).await().getFirst(), i -> "m" + i));
+        assertThat(topic.fetch(0, 0, 100, 0, LONG).await())
+                .hasSize(19)
+                .allMatch(each -> each.text().equals(offsets.get(each.offset())));
     }
 }
