@@ -21,6 +21,11 @@ public final class WriteSource {
         ScopedValue.where(CONNECTION, System.identityHashCode(connection)).run(task);
     }
 
+    /// Runs a task whose writes need not wait for the earlier ones of the current connection.
+    public static void runWithoutConnection(Runnable task) {
+        ScopedValue.where(CONNECTION, NONE).run(task);
+    }
+
     /// Returns the number of the current thread's connection, or [#NONE].
     public static int current() {
         return CONNECTION.orElse(NONE);

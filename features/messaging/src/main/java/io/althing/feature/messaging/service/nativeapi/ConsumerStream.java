@@ -9,6 +9,7 @@ import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.node.Outcome;
+import io.althing.node.WriteSource;
 import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.ResponseBudget;
@@ -117,7 +118,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         bytes += Math.max(0, request.getMoreBytes());
         try {
             settle(unsettled, request.getSettleList());
-            take(first);
+            // A program that also sends would get its messages only after all that it has sent.
+            WriteSource.runWithoutConnection(this::ready);
         } catch (IllegalArgumentException | StatusRuntimeException e) {
             fail(e);
         }
@@ -171,7 +173,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         return isOver;
     }
 
-    /// The client has read what was sent.
+    /// The client has read what was sent, or has given credit.
     private synchronized void ready() {
         if (first != null) {
             take(first);
