@@ -8,6 +8,7 @@ import io.althing.bench.load.LoadProfile;
 import io.althing.bench.load.LoadResult;
 import io.althing.bench.load.RequestMix;
 import io.althing.bench.message.MessageCost;
+import io.althing.bench.overview.OverviewRun;
 import io.althing.bench.redis.FailoverComparison;
 import io.althing.bench.redis.LockComparison;
 import io.althing.bench.report.BenchReport;
@@ -40,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import javax.net.ssl.SSLException;
@@ -73,30 +75,7 @@ public final class Main {
             return 0;
         }
         try {
-            if (arguments.equals(List.of("--sdk"))) {
-                SdkOverhead.measure(System.out::println);
-                return 0;
-            }
-            if (arguments.equals(List.of("--messages"))) {
-                MessageCost.measure(System.out::println);
-                return 0;
-            }
-            if (!arguments.isEmpty() && arguments.getFirst().equals("kubernetes")) {
-                ApiComparison.run(
-                        arguments.subList(1, arguments.size()),
-                        program(),
-                        jvmOptions(),
-                        peerSources(),
-                        System.out::println);
-                return 0;
-            }
-            if (!arguments.isEmpty() && arguments.getFirst().equals("tasks")) {
-                RayComparison.run(arguments.subList(1, arguments.size()), System.out::println);
-                return 0;
-            }
-            if (arguments.size() == 1
-                    && List.of("--locks", "--redis-failover", "--transact").contains(arguments.getFirst())) {
-                runComparison(arguments.getFirst());
+            if (runByName(arguments)) {
                 return 0;
             }
             BenchOptions benchOptions = BenchOptions.parse(arguments);
@@ -116,12 +95,39 @@ public final class Main {
         }
     }
 
+    /// Returns false if the arguments name no measurement that has its own word or flag.
+    private static boolean runByName(List<String> arguments) throws IOException {
+        String name = arguments.isEmpty() ? "overview" : arguments.getFirst();
+        List<String> flags = arguments.stream().skip(1).toList();
+        Consumer<String> out = System.out::println;
+        if (name.startsWith("--") && !flags.isEmpty()) {
+            return false;
+        }
+        switch (name) {
+            case "overview" ->
+                OverviewRun.run(flags, program(), jvmOptions(), checkout(), HostDescription.described(), out);
+            case "kubernetes" -> ApiComparison.run(flags, program(), jvmOptions(), peerSources(), out);
+            case "tasks" -> RayComparison.run(flags, out);
+            case "--sdk" -> SdkOverhead.measure(out);
+            case "--messages" -> MessageCost.measure(out);
+            case "--locks", "--redis-failover", "--transact" -> runComparison(name);
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static Path checkout() {
+        return Path.of(System.getProperty("althing.sources", "."));
+    }
+
     private static Path program() {
         return Path.of(System.getProperty("althing.program", "server/target/althing"));
     }
 
     private static Path peerSources() {
-        return Path.of(System.getProperty("althing.sources", "."), "verification/bench/peers");
+        return checkout().resolve("verification/bench/peers");
     }
 
     private static void runComparison(String flag) throws IOException {
@@ -157,6 +163,7 @@ public final class Main {
         List<ComparedSystem> peers = List.of(
                 EtcdSystem.installed(),
                 EtcdSystem.current(sources.resolve("etcd36")),
+                EtcdSystem.current(sources.resolve("etcd37")),
                 new ZooKeeperSystem(),
                 new NullSystem(),
                 new KafkaSystem(sources, true),

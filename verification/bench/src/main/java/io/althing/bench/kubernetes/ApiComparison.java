@@ -1,5 +1,6 @@
 package io.althing.bench.kubernetes;
 
+import io.althing.bench.client.NamedFlags;
 import io.althing.bench.system.ApiServerProcesses;
 import io.althing.bench.system.EtcdSystem;
 import io.althing.bench.trial.Measurement;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// `./althing bench kubernetes`: one server after the other, each on a new folder.
@@ -43,27 +43,23 @@ public final class ApiComparison {
     public static void run(
             List<String> arguments, Path program, List<String> jvmOptions, Path peers, Consumer<String> out)
             throws IOException {
-        Map<String, String> flags = new TreeMap<>(DEFAULTS);
-        for (int i = 0; i < arguments.size(); i += 2) {
-            if (i + 1 == arguments.size() || flags.put(arguments.get(i), arguments.get(i + 1)) == null) {
-                throw new IllegalArgumentException(arguments.get(i) + " is unknown or needs a value");
-            }
-        }
-        int objects = number(flags, "--objects");
+        var flags = new NamedFlags(arguments, DEFAULTS);
+        int objects = flags.number("--objects");
         var size = new ApiLoad.Size(
                 objects,
-                number(flags, "--watches"),
-                Math.min(objects, number(flags, "--writers")),
-                number(flags, "--seconds"),
-                number(flags, "--rate"));
+                flags.number("--watches"),
+                Math.min(objects, flags.number("--writers")),
+                flags.number("--seconds"),
+                flags.number("--rate"));
         var servers = new LinkedHashMap<String, Starter>();
         servers.put("Althing", folder -> ApiServerProcesses.althing(program, jvmOptions, folder));
-        String peer = flags.getOrDefault("--peers", "");
+        String peer = flags.text("--peers");
         if (!peer.equals("none")) {
             EtcdSystem etcd = switch (peer) {
                 case "etcd" -> EtcdSystem.installed();
-                case "etcd36" -> EtcdSystem.current(peers.resolve("etcd36"));
-                default -> throw new IllegalArgumentException("--peers must be etcd, etcd36 or none, not " + peer);
+                case "etcd36", "etcd37" -> EtcdSystem.current(peers.resolve(peer));
+                default ->
+                    throw new IllegalArgumentException("--peers must be etcd, etcd36, etcd37 or none, not " + peer);
             };
             if (etcd.unavailableReason().orElse(null) instanceof String lack) {
                 throw new IOException(peer + " cannot run: " + lack);
@@ -85,14 +81,6 @@ public final class ApiComparison {
             }
             out.accept(line.toString());
         }
-    }
-
-    private static int number(Map<String, String> flags, String name) {
-        String text = flags.getOrDefault(name, "");
-        if (!text.matches("[1-9][0-9]{0,6}")) {
-            throw new IllegalArgumentException(name + " must be a number from 1 to 9999999, not " + text);
-        }
-        return Integer.parseInt(text);
     }
 
     private static List<Measurement> measure(Starter starter, ApiLoad.Size size) throws IOException {

@@ -1,8 +1,12 @@
 package io.althing.bench.kubernetes;
 
+import static io.althing.bench.kubernetes.ConfigMapRequests.FILLING;
+import static io.althing.bench.kubernetes.ConfigMapRequests.SENT;
+
 import io.althing.bench.system.ApiServerProcesses;
 import io.althing.bench.system.ProcessUsage;
 import io.althing.bench.trial.Measurement;
+import io.althing.bench.turn.LeanHttpClient;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,12 +35,10 @@ final class ApiLoad implements AutoCloseable {
     private static final int LISTS_EACH = 3;
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final double MEGA = 1 << 20;
-    private static final String FILLING = "x".repeat(900);
-    private static final String SENT = "\"sent\":\"";
 
     /// One of several threads.
     private interface Task {
-        void run(int number, ApiConnection connection) throws IOException;
+        void run(int number, LeanHttpClient connection) throws IOException;
     }
 
     /// @param writers connections that each have one write under way
@@ -46,9 +48,9 @@ final class ApiLoad implements AutoCloseable {
     private final ApiServerProcesses server;
     private final Size size;
     private final int namespaces;
-    private final SSLContext tls = ApiConnection.trustingAll();
+    private final SSLContext tls = LeanHttpClient.trustingAll();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final List<ApiConnection> connections = new CopyOnWriteArrayList<>();
+    private final List<LeanHttpClient> connections = new CopyOnWriteArrayList<>();
     private final LongAdder writes = new LongAdder();
     private final LongAdder expectedEvents = new LongAdder();
     private final LongAdder events = new LongAdder();
@@ -64,7 +66,7 @@ final class ApiLoad implements AutoCloseable {
 
     List<Measurement> run() throws IOException {
         awaitReady();
-        ApiConnection first = connect();
+        LeanHttpClient first = connect();
         for (int i = 0; i < namespaces; i++) {
             first.call("POST", "/api/v1/namespaces", "{\"metadata\":{\"name\":\"n" + i + "\"}}");
         }
@@ -95,7 +97,7 @@ final class ApiLoad implements AutoCloseable {
     private void awaitReady() throws IOException {
         var problem = new AtomicReference<IOException>();
         boolean isReady = Polling.isTrueWithin(LIMIT, Duration.ofMillis(200), () -> {
-            try (var connection = new ApiConnection(server, tls)) {
+            try (var connection = new LeanHttpClient(server.port(), tls, server.token())) {
                 connection.call("GET", "/readyz", "");
                 return true;
             } catch (IOException e) {
@@ -108,8 +110,8 @@ final class ApiLoad implements AutoCloseable {
         }
     }
 
-    private ApiConnection connect() throws IOException {
-        var connection = new ApiConnection(server, tls);
+    private LeanHttpClient connect() throws IOException {
+        var connection = new LeanHttpClient(server.port(), tls, server.token());
         connections.add(connection);
         return connection;
     }
@@ -118,11 +120,11 @@ final class ApiLoad implements AutoCloseable {
         return "/api/v1/namespaces/n" + namespace + "/configmaps";
     }
 
-    private void openWatches(ApiConnection lister) throws IOException {
+    private void openWatches(LeanHttpClient lister) throws IOException {
         String list = lister.call("GET", pathOf(0), "");
         String revision = valueAfter(list, list.indexOf("\"resourceVersion\":\"") + "\"resourceVersion\":\"".length());
         for (int i = 0; i < size.watches; i++) {
-            ApiConnection connection = connect();
+            LeanHttpClient connection = connect();
             long length = connection.begin("GET", pathOf(i % namespaces) + "?watch=1&resourceVersion=" + revision, "");
             threads.execute(() -> follow(connection, length));
         }
@@ -136,7 +138,7 @@ final class ApiLoad implements AutoCloseable {
         return text.subSequence(from, end).toString();
     }
 
-    private void follow(ApiConnection connection, long length) {
+    private void follow(LeanHttpClient connection, long length) {
         var text = new StringBuilder();
         try {
             connection.read(length, (bytes, count) -> {
@@ -157,11 +159,9 @@ final class ApiLoad implements AutoCloseable {
         }
     }
 
-    private void write(ApiConnection connection, int object, boolean isNew) throws IOException {
+    private void write(LeanHttpClient connection, int object, boolean isNew) throws IOException {
         int namespace = object % namespaces;
-        String body = "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"m" + object
-                + "\",\"labels\":{\"app\":\"bench\"}},\"data\":{\"filling\":\"" + FILLING + "\"," + SENT
-                + System.nanoTime() + "\"}}";
+        String body = ConfigMapRequests.body("m" + object);
         connection.read(
                 connection.begin(isNew ? "POST" : "PUT", pathOf(namespace) + (isNew ? "" : "/m" + object), body),
                 (_, _) -> {});
@@ -233,7 +233,7 @@ final class ApiLoad implements AutoCloseable {
     private List<Future<?>> start(int count, Task task) {
         return IntStream.range(0, count)
                 .<Future<?>>mapToObj(number -> threads.submit(() -> {
-                    try (ApiConnection connection = connect()) {
+                    try (LeanHttpClient connection = connect()) {
                         task.run(number, connection);
                     }
                     return true;
@@ -256,7 +256,7 @@ final class ApiLoad implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (ApiConnection each : connections) {
+        for (LeanHttpClient each : connections) {
             each.close();
         }
         threads.shutdownNow();

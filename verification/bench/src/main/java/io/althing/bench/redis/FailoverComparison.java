@@ -1,5 +1,6 @@
 package io.althing.bench.redis;
 
+import io.althing.bench.system.InstalledServers;
 import io.althing.testkit.Relay;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.redis.RespClient;
@@ -45,7 +46,7 @@ public final class FailoverComparison {
 
     private Observed onRedis(Path folder) throws Exception {
         out.accept("Redis with a replica, both with appendfsync always");
-        Path program = LockComparison.redisProgram();
+        Path program = InstalledServers.redisProgram();
         String[] options = {"--appendonly", "yes", "--appendfsync", "always", "--repl-diskless-sync-delay", "0"};
         try (var primary = ValkeyProcess.start(program, folder.resolve("primary"), options);
                 var replica = ValkeyProcess.start(program, folder.resolve("replica"), options);

@@ -3,14 +3,13 @@ package io.althing.bench.redis;
 import io.althing.bench.system.AlthingSystem;
 import io.althing.bench.system.ComparedSystem;
 import io.althing.bench.system.EtcdSystem;
+import io.althing.bench.system.InstalledServers;
 import io.althing.bench.system.SystemApi;
 import io.althing.bench.system.ZooKeeperSystem;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.database.DatabaseKind;
 import io.althing.testkit.database.DatabaseServer;
-import io.althing.testkit.redis.RespClient;
 import io.althing.testkit.redis.ValkeyProcess;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,10 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// `./althing bench --locks`: the same two measurements with the locks of each system that is
 /// installed.
@@ -31,20 +26,6 @@ import java.util.stream.Stream;
 public record LockComparison(Path folder, Duration warmUp, Duration measured, Consumer<String> out) {
     private static final int MEMBERS = 3;
     private static final String[] SYNCED = {"--appendonly", "yes", "--appendfsync", "always"};
-
-    /// Returns Valkey's or Redis' server.
-    ///
-    /// @throws IOException if neither is installed
-    static Path redisProgram() throws IOException {
-        return Stream.of("valkey-server", "redis-server")
-                .flatMap(name -> Stream.of(
-                                System.getenv().getOrDefault("PATH", "").split(java.io.File.pathSeparator))
-                        .map(each -> Path.of(each, name)))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseThrow(
-                        () -> new IOException("neither valkey-server nor redis-server is on the PATH: install one"));
-    }
 
     /// Prints a table in Markdown.
     ///
@@ -75,18 +56,9 @@ public record LockComparison(Path folder, Duration warmUp, Duration measured, Co
     /// Clients of Sentinels use the leader.
     private void althing(Path program) throws Exception {
         List<Integer> ports = FreePorts.take(MEMBERS);
-        String advertised = IntStream.range(0, MEMBERS)
-                .mapToObj(i -> "m" + (i + 1) + "=127.0.0.1:" + ports.get(i))
-                .collect(Collectors.joining(","));
-        IntFunction<List<String>> flags = i -> List.of(
-                "--protocols=redis",
-                "--redis-listen-urls=tcp://127.0.0.1:" + ports.get(i),
-                "--redis-advertised-addresses=" + advertised);
         try (var _ = new AlthingSystem(program, SystemApi.ALTHING, List.of())
-                        .start(Files.createDirectories(folder.resolve("althing")), MEMBERS, flags);
-                var sentinel = new RespClient(ports.getFirst())) {
-            int leader = Integer.parseInt(
-                    sentinel.run("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster").replaceAll(".*\\$(\\d+)]", "$1"));
+                .start(Files.createDirectories(folder.resolve("althing")), MEMBERS, LockTurn.flags(ports))) {
+            int leader = LockTurn.leader(ports.getFirst());
             measure("Althing with Redis' protocol, three members", warmUp, _ -> new RespLocks(List.of(leader)));
         }
     }
@@ -95,7 +67,8 @@ public record LockComparison(Path folder, Duration warmUp, Duration measured, Co
         var servers = new ArrayList<ValkeyProcess>();
         try {
             for (int i = 0; i < count; i++) {
-                servers.add(ValkeyProcess.start(redisProgram(), Files.createTempDirectory(folder, "redis"), options));
+                servers.add(ValkeyProcess.start(
+                        InstalledServers.redisProgram(), Files.createTempDirectory(folder, "redis"), options));
             }
             measure(
                     system,

@@ -71,12 +71,9 @@ public final class BenchCluster implements AutoCloseable {
         ProcessBuilder before = members.get(member);
         List<String> command = new ArrayList<>(before.command());
         command.addAll(List.of(moreFlags));
-        processes.set(
-                member,
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(before.redirectOutput())
-                        .start());
+        ProcessBuilder again = new ProcessBuilder(command).redirectErrorStream(true);
+        again.environment().putAll(before.environment());
+        processes.set(member, again.redirectOutput(before.redirectOutput()).start());
     }
 
     /// SIGSTOP for all members: as behind a cut network, clients get neither a response nor an error.

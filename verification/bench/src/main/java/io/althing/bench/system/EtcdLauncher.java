@@ -34,7 +34,7 @@ final class EtcdLauncher {
             List<String> member = new ArrayList<>(command);
             member.addAll(all.flags(i, folder));
             member.addAll(flags.apply(i));
-            benchCluster.add(all.endpoint(i), new ProcessBuilder(member));
+            benchCluster.add(all.endpoint(i), process(member));
         }
         return benchCluster.awaitServing();
     }
@@ -51,9 +51,16 @@ final class EtcdLauncher {
             member.addAll(all.flags(i, folder));
             member.add("--protocols=zookeeper");
             member.add("--zookeeper-listen-urls=tcp://" + endpoint);
-            benchCluster.add(endpoint, new ProcessBuilder(member));
+            benchCluster.add(endpoint, process(member));
         }
         return benchCluster.awaitServing();
+    }
+
+    /// With the environment of Althing's launcher, which has no effect on etcd.
+    private static ProcessBuilder process(List<String> command) {
+        var process = new ProcessBuilder(command);
+        process.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
+        return process;
     }
 
     private String endpoint(int member) {

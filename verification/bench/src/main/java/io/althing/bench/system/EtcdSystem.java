@@ -1,12 +1,9 @@
 package io.althing.bench.system;
 
 import io.althing.bench.load.BenchOperation;
-import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// etcd, installed or built from source.
 public final class EtcdSystem implements ComparedSystem {
-    private static final Pattern INSTALLED_VERSION = Pattern.compile("etcd Version: (\\d+\\.\\d+\\.\\d+)");
     private static final Pattern REQUIRED_VERSION = Pattern.compile("go\\.etcd\\.io/etcd/server/v3 v(\\S+)");
 
     private final String name;
@@ -34,9 +30,9 @@ public final class EtcdSystem implements ComparedSystem {
         return new EtcdSystem("etcd", null);
     }
 
-    /// Version 3.6, built from a source folder if Go is installed.
+    /// Built from a folder in `verification/bench/peers` if Go is installed, and named like that folder.
     public static EtcdSystem current(Path source) {
-        return new EtcdSystem("etcd36", source);
+        return new EtcdSystem(String.valueOf(source.getFileName()), source);
     }
 
     @Override
@@ -46,41 +42,27 @@ public final class EtcdSystem implements ComparedSystem {
 
     @Override
     public Optional<String> unavailableReason() {
-        if (source == null) {
-            return isOnPath("etcd")
-                    ? Optional.empty()
-                    : Optional.of("etcd is not on the path; Debian: apt-get install etcd-server");
-        }
-        if (!isOnPath("go")) {
-            return Optional.of("it must be built, and Go is not on the path");
-        }
         try {
-            built = Files.createTempDirectory("etcd36").resolve("etcd36");
-            GoBuild.build(source, built);
+            InstalledServers.find(source == null ? "etcd" : "go");
+            if (source != null && built == null) {
+                // Go does nothing if the program from an earlier run is current.
+                Path program = source.toAbsolutePath().resolve("../../target/peers/" + name);
+                GoBuild.build(source, program.normalize());
+                built = program.normalize();
+            }
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("building it failed: " + e.getMessage());
+            return Optional.of((source == null ? "" : "it cannot be built: ") + e.getMessage());
         }
-    }
-
-    private static boolean isOnPath(String program) {
-        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
     @Override
     public String version() throws IOException {
-        if (source != null) {
-            return "etcd " + found(REQUIRED_VERSION, Files.readString(source.resolve("go.mod")));
+        if (source == null) {
+            return "etcd " + InstalledServers.version(InstalledServers.find("etcd"));
         }
-        Process process = new ProcessBuilder("etcd", "--version").start();
-        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return "etcd " + found(INSTALLED_VERSION, text);
-    }
-
-    private static String found(Pattern pattern, String text) {
-        Matcher found = pattern.matcher(text);
-        return found.find() ? found.group(1) : "of an unknown version";
+        Matcher found = REQUIRED_VERSION.matcher(Files.readString(source.resolve("go.mod")));
+        return "etcd " + (found.find() ? found.group(1) : "of an unknown version");
     }
 
     @Override

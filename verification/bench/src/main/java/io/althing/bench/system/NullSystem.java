@@ -56,7 +56,7 @@ public final class NullSystem implements ComparedSystem {
         return benchCluster.awaitServing();
     }
 
-    private static boolean serves(String endpoint) throws IOException {
+    static boolean serves(String endpoint) throws IOException {
         String[] address = endpoint.split(":", 2);
         try (Socket socket = new Socket(address[0], Integer.parseInt(address[1]))) {
             return socket.isConnected();

@@ -9,6 +9,8 @@ public enum SystemApi {
     ZOOKEEPER,
     KAFKA,
     ROCKETMQ,
+    /// That of Consul or Redis, which no trial uses.
+    OTHER,
     /// etcd's API without any function.
     NONE
 }

@@ -42,7 +42,7 @@ public final class StartupTrial implements Trial {
     /// Each attempt uses a new connection, as an existing one would wait longer after each failure.
     ///
     /// @return seconds until a put was acknowledged
-    static double awaited(String endpoint, long fromNanos) throws IOException {
+    public static double awaited(String endpoint, long fromNanos) throws IOException {
         TimedWait.until("a first put", LIMIT_SECONDS, () -> put(endpoint), _ -> true);
         return Timing.secondsSince(fromNanos);
     }

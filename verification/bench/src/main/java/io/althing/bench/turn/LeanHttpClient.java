@@ -1,8 +1,8 @@
-package io.althing.bench.kubernetes;
+package io.althing.bench.turn;
 
-import io.althing.bench.system.ApiServerProcesses;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.BufferedInputStream;
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,15 +12,16 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Locale;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
-/// One connection with HTTP/1.1 over TLS. It parses no JSON and inflates nothing, as the client shares the
-/// processors with the server. For one thread, but any may close it.
-final class ApiConnection implements AutoCloseable {
+/// One connection with HTTP/1.1 to a port on loopback. It parses no JSON and inflates nothing, as the client shares
+/// the processors with the server. For one thread, but any may close it.
+public final class LeanHttpClient implements Closeable {
     private static final int BUFFER_BYTES = 16 << 10;
     private static final int ERROR_CHARACTERS_MAX = 400;
 
     /// Takes a part of a response's body.
-    interface BodyReader {
+    public interface BodyReader {
         void take(byte[] bytes, int length);
     }
 
@@ -30,18 +31,20 @@ final class ApiConnection implements AutoCloseable {
     private final String headers;
     private final byte[] buffer = new byte[BUFFER_BYTES];
 
-    ApiConnection(ApiServerProcesses server, SSLContext tls) throws IOException {
-        plain = new Socket(InetAddress.getLoopbackAddress(), server.port());
+    /// @param tls null for none
+    /// @param token of a bearer; empty for none
+    public LeanHttpClient(int port, @Nullable SSLContext tls, String token) throws IOException {
+        plain = new Socket(InetAddress.getLoopbackAddress(), port);
         plain.setTcpNoDelay(true);
-        socket = tls.getSocketFactory().createSocket(plain, "127.0.0.1", server.port(), true);
+        socket = tls == null ? plain : tls.getSocketFactory().createSocket(plain, "127.0.0.1", port, true);
         in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
-        headers = "Host: 127.0.0.1:" + server.port()
+        headers = "Host: 127.0.0.1:" + port
                 + "\r\nUser-Agent: bench\r\nAccept: application/json\r\nContent-Type: application/json\r\n"
-                + (server.token().isEmpty() ? "" : "Authorization: Bearer " + server.token() + "\r\n");
+                + (token.isEmpty() ? "" : "Authorization: Bearer " + token + "\r\n");
     }
 
     /// Returns what accepts any certificate: the servers were started here, and have signed their own.
-    static SSLContext trustingAll() throws IOException {
+    public static SSLContext trustingAll() throws IOException {
         try {
             var tls = SSLContext.getInstance("TLS");
             tls.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
@@ -54,7 +57,7 @@ final class ApiConnection implements AutoCloseable {
     /// Returns the body of a successful response.
     ///
     /// @param body in ASCII
-    String call(String method, String path, String body) throws IOException {
+    public String call(String method, String path, String body) throws IOException {
         return text(begin(method, path, body));
     }
 
@@ -65,7 +68,7 @@ final class ApiConnection implements AutoCloseable {
     }
 
     /// Sends a request, and returns the length of its successful response; -1 for one in chunks.
-    long begin(String method, String path, String body) throws IOException {
+    public long begin(String method, String path, String body) throws IOException {
         String request = method + " " + path + " HTTP/1.1\r\n" + headers + "Content-Length: " + body.length()
                 + "\r\n\r\n" + body;
         socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
@@ -86,7 +89,7 @@ final class ApiConnection implements AutoCloseable {
     }
 
     /// @param length from [#begin]
-    void read(long length, BodyReader reader) throws IOException {
+    public void read(long length, BodyReader reader) throws IOException {
         if (length >= 0) {
             pass(length, reader);
             return;

@@ -1,0 +1,42 @@
+package io.althing.bench.client;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The flags of a comparison that has its own word on the command line. All methods throw
+/// [IllegalArgumentException] for a wrong argument.
+public final class NamedFlags {
+    private final Map<String, String> values;
+
+    /// @param defaults all known flags
+    public NamedFlags(List<String> arguments, Map<String, String> defaults) {
+        values = new HashMap<>(defaults);
+        for (int i = 0; i < arguments.size(); i += 2) {
+            if (i + 1 == arguments.size() || values.put(arguments.get(i), arguments.get(i + 1)) == null) {
+                throw new IllegalArgumentException(arguments.get(i) + " is unknown or needs a value");
+            }
+        }
+    }
+
+    public String text(String name) {
+        return values.getOrDefault(name, "");
+    }
+
+    public int number(String name) {
+        if (!text(name).matches("[1-9][0-9]{0,6}")) {
+            throw new IllegalArgumentException(name + " must be a number from 1 to 9999999, not " + text(name));
+        }
+        return Integer.parseInt(text(name));
+    }
+
+    /// Returns the words of a list with commas, or all known ones for the word `all`.
+    public List<String> choice(String name, List<String> known) {
+        List<String> words = text(name).equals("all") ? known : List.of(text(name).split(",", -1));
+        if (!known.containsAll(words)) {
+            throw new IllegalArgumentException(
+                    name + " must be all, or some of " + String.join(",", known) + ", not " + text(name));
+        }
+        return words;
+    }
+}

@@ -1,0 +1,45 @@
+package io.althing.bench.kubernetes;
+
+import io.althing.bench.system.ApiServerProcesses;
+import io.althing.bench.turn.BlockingClient;
+import io.althing.bench.turn.LeanHttpClient;
+import io.althing.bench.turn.LoadMeter;
+import io.althing.bench.turn.TurnFigures;
+import java.io.IOException;
+import javax.net.ssl.SSLContext;
+
+/// Writes ConfigMaps of 1 KB.
+public final class ConfigMapRequests {
+    public static final String PATH = "/api/v1/namespaces/default/configmaps";
+    public static final int WRITERS = 32;
+    static final String FILLING = "x".repeat(900);
+    static final String SENT = "\"sent\":\"";
+    private static final int OBJECTS_OF_WRITER = 100;
+
+    private ConfigMapRequests() {}
+
+    /// Returns the JSON of an object that contains the present time.
+    public static String body(String name) {
+        return "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"" + name
+                + "\",\"labels\":{\"app\":\"bench\"}},\"data\":{\"filling\":\"" + FILLING + "\"," + SENT
+                + System.nanoTime() + "\"}}";
+    }
+
+    /// Each writer creates its objects, and then replaces one after the other.
+    public static TurnFigures measure(ApiServerProcesses server, LoadMeter meter) throws IOException {
+        SSLContext tls = LeanHttpClient.trustingAll();
+        return BlockingClient.measure(server.processes(), meter, WRITERS, writer -> {
+            var http = new LeanHttpClient(server.port(), tls, server.token());
+            if (writer == WRITERS) {
+                return new BlockingClient(_ -> http.call("GET", "/api/v1/namespaces/default", ""), http);
+            }
+            return new BlockingClient(number -> write(http, writer, number), http);
+        });
+    }
+
+    private static void write(LeanHttpClient http, int writer, long number) throws IOException {
+        String name = "m" + writer + "-" + number % OBJECTS_OF_WRITER;
+        boolean isNew = number < OBJECTS_OF_WRITER;
+        http.read(http.begin(isNew ? "POST" : "PUT", isNew ? PATH : PATH + "/" + name, body(name)), (_, _) -> {});
+    }
+}

@@ -1,0 +1,154 @@
+package io.althing.bench.overview;
+
+import io.althing.bench.turn.LoadMeter.Schedule;
+import io.althing.bench.turn.TurnFigures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// The overview in Markdown, with its chart in a file beside it. It has no other links, so it can be anywhere.
+final class OverviewPage {
+    private static final double MIB = 1 << 20;
+    private static final String BEGINNING = """
+            # Althing beside the systems that it replaces
+
+            <!-- Written by `%1$s`. Do not edit. -->
+
+            ```sh
+            %1$s
+            ```
+
+            ![The rate of Althing as a multiple of that of each other system, cold and warm](%2$s)
+
+            All figures are from one run, with the servers and the load on one machine:
+            %3$s.
+            The systems took turns, each with a new cluster. Compare within a row only, and ignore differences of 10 %%.
+
+            - **Cold** is the first %4$s s after the cluster began to serve. The client had warmed up on another cluster.
+            - **Warm** is the last %5$s s of a turn of %6$s s. Consul, Redis and kube-apiserver do not compile code while
+              they run, so their warm part follows the cold one at once.
+            - CPU time and resident memory are the sums of all processes of a system. The memory is that at the end.
+            """;
+    private static final String NOT_STARTED = """
+            - Nacos, Apollo and Seata: the benchmark cannot start their servers.
+            - Ray: its load is a program of its own, which `./althing bench tasks` runs on both.
+            """;
+
+    private final String command;
+    private final String circumstances;
+    private final Schedule schedule;
+    private final List<String> jvmOptions;
+    private final List<OverviewRow> rows = new ArrayList<>();
+    private final StringBuilder operation = new StringBuilder();
+    private final StringBuilder missing = new StringBuilder();
+
+    /// @param circumstances the machine and the date
+    /// @param jvmOptions those that Althing's members had besides their default ones
+    OverviewPage(String command, String circumstances, Schedule schedule, List<String> jvmOptions) {
+        this.command = command;
+        this.circumstances = circumstances;
+        this.schedule = schedule;
+        this.jvmOptions = jvmOptions;
+    }
+
+    void add(ComparedPair pair, Attempted<OverviewRow> row) {
+        if (row.value() instanceof OverviewRow measured) {
+            rows.add(measured);
+        } else {
+            addMissing(pair.title(), row);
+        }
+    }
+
+    private void addMissing(String what, Attempted<?> attempt) {
+        if (attempt.value() == null) {
+            missing.append("- " + what + " (" + attempt.reason() + ").\n");
+        }
+    }
+
+    void addOperation(OverviewRow puts, Attempted<OperatingFigures> althing, Attempted<OperatingFigures> etcd) {
+        operation.append("\n## Beside etcd\n\n" + line("three members", "Althing", puts.version()) + "|---|--:|--:|\n");
+        TurnFigures our = puts.ours();
+        TurnFigures their = puts.theirs();
+        compare(
+                "puts per second in the first " + plain(schedule.coldSeconds()) + " s",
+                our.cold().perSecond(),
+                their.cold().perSecond());
+        compare("puts per second in the first " + plain(schedule.seconds()) + " s", our.perSecond(), their.perSecond());
+        compare("puts per second, warm", our.warm().perSecond(), their.warm().perSecond());
+        addMissing("Rest, restart and failover of Althing", althing);
+        addMissing("Rest, restart and failover of etcd", etcd);
+        if (althing.value() instanceof OperatingFigures ours && etcd.value() instanceof OperatingFigures theirs) {
+            compare(
+                    "resident memory of an idle member " + plain(schedule.coldSeconds()) + " s after its start, MiB",
+                    ours.idleBytes() / MIB,
+                    theirs.idleBytes() / MIB);
+            compare("pause of puts after `kill -9` of the leader, s", ours.failoverSeconds(), theirs.failoverSeconds());
+            compare(
+                    String.format(Locale.ROOT, "restart of a killed follower with %,d keys, until a put, s", ours.keys()),
+                    ours.restartSeconds(),
+                    theirs.restartSeconds());
+            operation.append("\nThe last two are medians of " + OperatingFigures.TIMES + ".\n");
+        }
+    }
+
+    private void compare(String what, double ours, double theirs) {
+        operation.append(line(what, figure(ours), figure(theirs)));
+    }
+
+    void write(Path file) throws IOException {
+        String chart = String.valueOf(file.getFileName()).replaceFirst("\\.md$", "") + ".svg";
+        var text = new StringBuilder(BEGINNING.formatted(
+                command,
+                chart,
+                circumstances,
+                plain(schedule.coldSeconds()),
+                plain(schedule.warmSeconds()),
+                plain(schedule.seconds())));
+        if (!jvmOptions.isEmpty()) {
+            text.append("- Althing's members had the options `" + String.join(" ", jvmOptions) + "`.\n");
+        }
+        text.append("\n## Figures\n\nTwo values in a cell are cold and warm.\n\n");
+        text.append(line("load", "system", "requests per second", "p99, ms", "CPU of a request, µs", "memory, MiB"));
+        text.append("|---|---|--:|--:|--:|--:|\n");
+        for (OverviewRow row : rows) {
+            text.append(figures(row.pair().title(), "Althing", row.ours()));
+            text.append(figures("", row.version(), row.theirs()));
+        }
+        text.append(operation).append("\n## Loads and guarantees\n\n");
+        text.append(line("load", "requests", "Althing's write is", "the other's write is") + "|---|---|---|---|\n");
+        for (OverviewRow row : rows) {
+            ComparedPair pair = row.pair();
+            String ours = pair.members() == 1 ? "synced by one member" : "synced by two of three members";
+            text.append(line(pair.title(), pair.load(), ours, pair.guarantee()));
+        }
+        text.append("\n## Not measured\n\n").append(missing).append(NOT_STARTED);
+        Files.createDirectories(file.resolveSibling("."));
+        Files.writeString(file.resolveSibling(chart), RatioChart.svg(rows));
+        Files.writeString(file, text);
+    }
+
+    private static String figures(String load, String system, TurnFigures turn) {
+        return line(
+                load,
+                turn.failures() == 0 ? system : system + " (" + turn.failures() + " requests failed)",
+                figure(turn.cold().perSecond()) + " → " + figure(turn.warm().perSecond()),
+                figure(turn.cold().p99Millis()) + " → " + figure(turn.warm().p99Millis()),
+                figure(turn.cold().cpuMicros()) + " → " + figure(turn.warm().cpuMicros()),
+                figure(turn.residentBytes() / MIB));
+    }
+
+    private static String line(String... cells) {
+        return "| " + String.join(" | ", cells) + " |\n";
+    }
+
+    private static String figure(double value) {
+        return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, value < 10 ? "%.2f" : "%,.0f", value);
+    }
+
+    private static String plain(double seconds) {
+        return String.format(Locale.ROOT, "%.1f", seconds).replace(".0", "");
+    }
+}

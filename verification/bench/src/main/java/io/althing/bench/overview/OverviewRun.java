@@ -1,0 +1,140 @@
+package io.althing.bench.overview;
+
+import io.althing.bench.client.NamedFlags;
+import io.althing.bench.overview.ComparedPair.Side;
+import io.althing.bench.system.ComparedSystem;
+import io.althing.bench.turn.LoadMeter;
+import io.althing.bench.turn.LoadMeter.Schedule;
+import io.althing.bench.turn.TurnFigures;
+import io.althing.testkit.process.FileTrees;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/// `./althing bench`: measures one row after the other. The page is written anew after each.
+public final class OverviewRun {
+    /// As many as fit into a quarter of an hour on two cores.
+    private static final String DEFAULT_ROWS = "etcd,zookeeper,consul,redis,redis-unsynced,kafka,kubernetes";
+
+    private static final int FULL_SECONDS = 60;
+
+    private interface InFolder<T> {
+        T run(Path folder) throws IOException;
+    }
+
+    private final Schedule schedule;
+    private final Consumer<String> out;
+    private final Map<Side, TurnFigures> measured = new HashMap<>();
+    private final long startNanos = System.nanoTime();
+
+    OverviewRun(Schedule schedule, Consumer<String> out) {
+        this.schedule = schedule;
+        this.out = out;
+    }
+
+    /// @param arguments those after the word `overview`
+    /// @param checkout the root of the sources
+    /// @param machine its description
+    /// @throws IllegalArgumentException if an argument is wrong
+    public static void run(
+            List<String> arguments,
+            Path program,
+            List<String> jvmOptions,
+            Path checkout,
+            String machine,
+            Consumer<String> out)
+            throws IOException {
+        String target = checkout.resolve("target/bench/overview.md").toString();
+        var flags = new NamedFlags(
+                arguments, Map.of("--rows", DEFAULT_ROWS, "--seconds", "" + FULL_SECONDS, "--report", target));
+        var pairs = new ComparedPairs(program, jvmOptions, checkout.resolve("verification/bench/peers"));
+        List<ComparedPair> all = pairs.all();
+        List<String> chosen =
+                flags.choice("--rows", all.stream().map(ComparedPair::name).toList());
+        ComparedPairs.version(pairs.althing());
+        int seconds = flags.number("--seconds");
+        var run = new OverviewRun(Schedule.of(seconds), out);
+        String command = "./althing bench"
+                + (String.join(",", chosen).equals(DEFAULT_ROWS) && seconds == FULL_SECONDS
+                        ? ""
+                        : " overview --rows " + flags.text("--rows") + " --seconds " + seconds);
+        var page = new OverviewPage(
+                command, machine + ", on " + LocalDate.now(ZoneOffset.UTC), run.schedule, jvmOptions);
+        Path file = Path.of(flags.text("--report")).toAbsolutePath();
+        for (ComparedPair pair : all) {
+            boolean isChosen = chosen.contains(pair.name());
+            Attempted<OverviewRow> row = isChosen
+                    ? run.row(pair)
+                    : Attempted.missing("it was not chosen; --rows " + pair.name() + " or --rows all measures it");
+            page.add(pair, row);
+            if (pair.name().equals("etcd") && row.value() != null) {
+                page.addOperation(row.value(), run.operation(pairs.althing()), run.operation(pairs.etcd()));
+            }
+            page.write(file);
+        }
+        run.say("report: " + file);
+    }
+
+    Attempted<OverviewRow> row(ComparedPair pair) {
+        Attempted<OverviewRow> row = Attempted.of(() -> {
+            String version = pair.version().find();
+            return new OverviewRow(
+                    pair, version, turn(pair, pair.ours(), "Althing"), turn(pair, pair.theirs(), version));
+        });
+        say(pair.title() + ": "
+                + (row.value() instanceof OverviewRow done
+                        ? RatioChart.ratio(done.coldRatio()) + " cold, " + RatioChart.ratio(done.warmRatio()) + " warm"
+                        : "not measured: " + row.reason()));
+        return row;
+    }
+
+    private TurnFigures turn(ComparedPair pair, Side side, String system) throws IOException {
+        if (measured.get(side) instanceof TurnFigures earlier) {
+            return earlier;
+        }
+        if (side.hasOwnClient()) {
+            // This process is a JVM too. A cluster that is thrown away lets it compile the client, and the figures of
+            // that cluster do not matter.
+            say(pair.name() + ": warming the client of " + system);
+            var meter = new LoadMeter(Schedule.of(schedule.coldSeconds() / 2));
+            Attempted.of(() -> inNewFolder(folder -> side.turn().run(folder, 1, meter)));
+        }
+        say(pair.name() + ": measuring " + system);
+        var meter = new LoadMeter(side.isLong() ? schedule : schedule.withoutWarmUp());
+        Attempted<TurnFigures> turn =
+                Attempted.of(() -> inNewFolder(folder -> side.turn().run(folder, pair.members(), meter)));
+        if (!(turn.value() instanceof TurnFigures figures)) {
+            throw new IOException("the turn of " + system + " failed: " + turn.reason());
+        }
+        measured.put(side, figures);
+        return figures;
+    }
+
+    private Attempted<OperatingFigures> operation(ComparedSystem system) {
+        say("etcd: measuring rest, restart and failover of " + system.name());
+        long keys = (long) (ComparedPairs.KEYS * Math.min(1, schedule.seconds() / FULL_SECONDS));
+        return Attempted.of(
+                () -> inNewFolder(folder -> OperatingFigures.measure(system, folder, schedule.coldSeconds(), keys)));
+    }
+
+    private static <T> T inNewFolder(InFolder<T> task) throws IOException {
+        Path folder = Files.createTempDirectory("althing-bench");
+        try {
+            return task.run(folder);
+        } finally {
+            FileTrees.delete(folder);
+        }
+    }
+
+    private void say(String line) {
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+        out.accept("==> %d:%02d %s".formatted(elapsed.toMinutes(), elapsed.toSecondsPart(), line));
+    }
+}

@@ -1,0 +1,51 @@
+package io.althing.bench.redis;
+
+import io.althing.bench.system.BenchCluster;
+import io.althing.bench.turn.BlockingClient;
+import io.althing.bench.turn.LoadMeter;
+import io.althing.bench.turn.TurnFigures;
+import io.althing.testkit.redis.RespClient;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Each client takes and releases a lock that no other client wants, with Redis' protocol.
+public final class LockTurn {
+    public static final int CLIENTS = LockFigures.CLIENTS;
+
+    private LockTurn() {}
+
+    public static TurnFigures measure(BenchCluster cluster, int port, LoadMeter meter) throws IOException {
+        return BlockingClient.measure(cluster, meter, CLIENTS, client -> {
+            var locks = new RespLocks(List.of(port));
+            String name = "own-" + client;
+            return new BlockingClient(
+                    _ -> {
+                        locks.lock(name);
+                        locks.unlock(name);
+                    },
+                    locks::close);
+        });
+    }
+
+    /// Returns the flags with which each member of Althing serves Redis' protocol on its port.
+    public static IntFunction<List<String>> flags(List<Integer> ports) {
+        String advertised = IntStream.range(0, ports.size())
+                .mapToObj(i -> "m" + (i + 1) + "=127.0.0.1:" + ports.get(i))
+                .collect(Collectors.joining(","));
+        return i -> List.of(
+                "--protocols=redis",
+                "--redis-listen-urls=tcp://127.0.0.1:" + ports.get(i),
+                "--redis-advertised-addresses=" + advertised);
+    }
+
+    /// Asks a member of Althing for the port of the leader, as clients of Sentinels do.
+    public static int leader(int port) throws IOException {
+        try (var sentinel = new RespClient(port)) {
+            return Integer.parseInt(
+                    sentinel.run("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster").replaceAll(".*\\$(\\d+)]", "$1"));
+        }
+    }
+}

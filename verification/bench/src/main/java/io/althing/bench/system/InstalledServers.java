@@ -1,0 +1,96 @@
+package io.althing.bench.system;
+
+import io.althing.testkit.FreePorts;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Finds servers on the path, and starts those that no workload of a [ComparedSystem] fits.
+public final class InstalledServers {
+    private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
+
+    private InstalledServers() {}
+
+    /// Returns the first of these programs that is on the path.
+    ///
+    /// @throws IOException if none is
+    public static Path find(String... names) throws IOException {
+        String[] folders = System.getenv().getOrDefault("PATH", "").split(File.pathSeparator);
+        return Stream.of(names)
+                .flatMap(name -> Stream.of(folders).map(folder -> Path.of(folder, name)))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> new IOException(String.join(" or ", names) + " is not on the path: install it"));
+    }
+
+    /// Returns Valkey's or Redis' server.
+    public static Path redisProgram() throws IOException {
+        return find("valkey-server", "redis-server");
+    }
+
+    /// Returns the first number of three parts that the program prints for `--version`.
+    public static String version(Path program) throws IOException {
+        Process process = new ProcessBuilder(program.toString(), "--version").start();
+        Matcher found = VERSION.matcher(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+        return found.find() ? found.group() : "of an unknown version";
+    }
+
+    /// Starts one server of Valkey or Redis without snapshots.
+    ///
+    /// @param isSynced whether it syncs each write before it responds
+    public static BenchCluster redis(Path folder, boolean isSynced) throws IOException {
+        String port = FreePorts.take(1).getFirst().toString();
+        var command = new ArrayList<>(
+                List.of(redisProgram().toString(), "--bind", "127.0.0.1", "--port", port, "--save", ""));
+        if (isSynced) {
+            command.addAll(List.of("--appendonly", "yes", "--appendfsync", "always"));
+        }
+        BenchCluster cluster = cluster(folder);
+        cluster.add("127.0.0.1:" + port, new ProcessBuilder(command).directory(folder.toFile()));
+        return cluster.awaitServing();
+    }
+
+    /// Starts servers of Consul with the timing that it recommends for production. They may have no leader yet.
+    public static BenchCluster consul(Path folder, int members) throws IOException {
+        List<Integer> ports = FreePorts.take(3 * members);
+        BenchCluster cluster = cluster(folder);
+        for (int i = 0; i < members; i++) {
+            String settings = "ports { http = " + ports.get(i) + ", serf_lan = " + ports.get(members + i)
+                    + ", server = " + ports.get(2 * members + i) + ", serf_wan = -1, dns = -1 }\n"
+                    + "performance { raft_multiplier = 1 }\ndisable_update_check = true";
+            cluster.add(
+                    "127.0.0.1:" + ports.get(i),
+                    new ProcessBuilder(
+                            find("consul").toString(),
+                            "agent",
+                            "-server",
+                            "-node=m" + (i + 1),
+                            "-data-dir=" + folder.resolve("m" + (i + 1)),
+                            "-bind=127.0.0.1",
+                            "-bootstrap-expect=" + members,
+                            "-retry-join=127.0.0.1:" + ports.get(members),
+                            "-retry-interval=200ms",
+                            "-hcl=" + settings));
+            // A server that joins itself only does not try again.
+            cluster.awaitServing();
+        }
+        return cluster;
+    }
+
+    private static BenchCluster cluster(Path folder) {
+        return new BenchCluster(
+                SystemApi.OTHER,
+                folder,
+                (endpoint, _, _) -> {
+                    throw new IOException(endpoint + " has no workloads");
+                },
+                NullSystem::serves);
+    }
+}

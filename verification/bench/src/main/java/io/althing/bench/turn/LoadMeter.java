@@ -1,0 +1,95 @@
+package io.althing.bench.turn;
+
+import io.althing.bench.client.TimedWait;
+import io.althing.bench.client.Timing;
+import io.althing.bench.system.BenchCluster;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+
+/// Counts the requests of one turn. Any thread may report them.
+public final class LoadMeter {
+    /// A turn with a larger share of failed requests has no result.
+    private static final double FAILURES_MAX = 0.01;
+
+    /// The duration of a turn, and of its first and last part.
+    public record Schedule(double seconds, double coldSeconds, double warmSeconds) {
+        /// With the proportions of a minute, of which 10 s are cold and 15 s warm.
+        public static Schedule of(double seconds) {
+            return new Schedule(seconds, seconds / 6, seconds / 4);
+        }
+
+        /// For servers that do not compile their code while they run.
+        public Schedule withoutWarmUp() {
+            return new Schedule(coldSeconds + warmSeconds, coldSeconds, warmSeconds);
+        }
+    }
+
+    private final Schedule schedule;
+    private final Recorder micros = new Recorder(3);
+    private final AtomicLong failures = new AtomicLong();
+    private volatile String lastFailure = "";
+    private volatile boolean isOver;
+    private long successes;
+
+    public LoadMeter(Schedule schedule) {
+        this.schedule = schedule;
+    }
+
+    public void succeeded(long sentNanos) {
+        micros.recordValue(Math.max(0, System.nanoTime() - sentNanos) / 1_000);
+    }
+
+    public void failed(String cause) {
+        lastFailure = cause;
+        failures.incrementAndGet();
+    }
+
+    /// Whether the load must stop.
+    public boolean isOver() {
+        return isOver;
+    }
+
+    /// Returns at the end of the turn. Call it as soon as the load has begun.
+    ///
+    /// @throws IOException if a process has stopped, many requests have failed, or none has succeeded at the end
+    public TurnFigures measure(BenchCluster cluster) throws IOException {
+        try {
+            long fromNanos = System.nanoTime();
+            TurnFigures.Period cold = period(cluster, schedule.coldSeconds());
+            period(cluster, Math.max(0, schedule.seconds() - schedule.warmSeconds() - Timing.secondsSince(fromNanos)));
+            TurnFigures.Period warm = period(cluster, schedule.warmSeconds());
+            long failed = failures.get();
+            if (failed > FAILURES_MAX * successes) {
+                throw new IOException(failed + " of " + (failed + successes) + " requests failed: " + lastFailure);
+            }
+            if (warm.perSecond() == 0) {
+                throw new IOException("no request succeeded at the end of the turn");
+            }
+            return new TurnFigures(
+                    cold,
+                    warm,
+                    successes / Timing.secondsSince(fromNanos),
+                    cluster.usage().residentBytes(),
+                    failed);
+        } finally {
+            isOver = true;
+        }
+    }
+
+    private TurnFigures.Period period(BenchCluster cluster, double seconds) throws IOException {
+        long fromNanos = System.nanoTime();
+        long cpuNanos = cluster.usage().cpuNanos();
+        TimedWait.pause(seconds);
+        Histogram all = micros.getIntervalHistogram();
+        long count = all.getTotalCount();
+        successes += count;
+        return count == 0
+                ? new TurnFigures.Period(0, Double.NaN, Double.NaN)
+                : new TurnFigures.Period(
+                        count / Timing.secondsSince(fromNanos),
+                        all.getValueAtPercentile(99) / 1e3,
+                        (cluster.usage().cpuNanos() - cpuNanos) / 1e3 / count);
+    }
+}
