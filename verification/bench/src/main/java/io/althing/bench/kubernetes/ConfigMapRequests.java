@@ -10,7 +10,8 @@ import javax.net.ssl.SSLContext;
 
 /// Writes ConfigMaps of 1 KB.
 public final class ConfigMapRequests {
-    public static final String PATH = "/api/v1/namespaces/default/configmaps";
+    public static final String NAMESPACE = "/api/v1/namespaces/default";
+    public static final String PATH = NAMESPACE + "/configmaps";
     public static final int WRITERS = 32;
     static final String FILLING = "x".repeat(900);
     static final String SENT = "\"sent\":\"";
@@ -31,7 +32,7 @@ public final class ConfigMapRequests {
         return BlockingClient.measure(server.processes(), meter, WRITERS, writer -> {
             var http = new LeanHttpClient(server.port(), tls, server.token());
             if (writer == WRITERS) {
-                return new BlockingClient(_ -> http.call("GET", "/api/v1/namespaces/default", ""), http);
+                return new BlockingClient(_ -> http.call("GET", NAMESPACE, ""), http);
             }
             return new BlockingClient(number -> write(http, writer, number), http);
         });

@@ -31,6 +31,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
@@ -199,26 +200,32 @@ final class SampleData implements AutoCloseable {
     }
 
     private CompletionStage<?> instance(int number) {
-        String host = "10.%d.%d.%d".formatted(number >> 16 & 255, number >> 8 & 255, number & 255);
-        return sdk.serviceAdmin()
-                .register(InstanceOptions.of("service-" + number / INSTANCES_OF_SERVICE, host, 8080)
-                        .zone("eu-west-1a")
-                        .version("1.12.3")
-                        .label("team", "checkout"))
-                .future();
+        return sdk.serviceAdmin().register(instanceOptions(number)).future();
+    }
+
+    static InstanceOptions instanceOptions(int number) {
+        String host = "10." + (number >> 16 & 255) + "." + (number >> 8 & 255) + "." + (number & 255);
+        return InstanceOptions.of("service-" + number / INSTANCES_OF_SERVICE, host, 8080)
+                .zone("eu-west-1a")
+                .version("1.12.3")
+                .label("team", "checkout");
+    }
+
+    private CompletionStage<?> configuration(int number) {
+        return sdk.configAdmin().publish(List.of(publication(number)), "sizing").future();
     }
 
     /// A namespace with one release of about 1 KB.
-    private CompletionStage<?> configuration(int number) {
+    static ConfigAdmin.Publication publication(int number) {
+        HexFormat hex = HexFormat.of();
         String text = new SplittableRandom(number)
                 .longs(ITEMS_OF_CONFIGURATION)
-                .mapToObj(each -> "setting.of.%016x=value-%016x\n".formatted(each, each * 31))
+                .mapToObj(each -> "setting.of." + hex.toHexDigits(each) + "=value-" + hex.toHexDigits(each * 31) + "\n")
                 .collect(Collectors.joining());
-        var publication = new ConfigAdmin.Publication(
+        return new ConfigAdmin.Publication(
                 ConfigName.of("application-" + number, "settings"),
                 new ConfigFile(ConfigFile.Format.PROPERTIES, text),
                 ConfigAdmin.ANY);
-        return sdk.configAdmin().publish(List.of(publication), "sizing").future();
     }
 
     /// TCC with three branches and no decision.

@@ -1,0 +1,160 @@
+package io.althing.bench.sizing;
+
+import io.althing.bench.client.ClosedLoop;
+import io.althing.bench.client.MemberMetrics;
+import io.althing.bench.client.NamedFlags;
+import io.althing.bench.client.TimedWait;
+import io.althing.bench.client.Timing;
+import io.althing.bench.system.AlthingSystem;
+import io.althing.bench.system.BenchCluster;
+import io.althing.bench.system.SystemApi;
+import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.FileTrees;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/// `./althing bench cost`: the rate and the memory of a new member with few and with many items of one feature.
+public final class GrowthCost {
+    private static final Map<String, String> DEFAULTS = Map.of(
+            "--features", "all", "--few", "10000", "--many", "1000000", "--seconds", "40", "--warm-up", "12");
+    private static final double MIB = 1 << 20;
+    private static final double LIMIT_SECONDS = 120;
+    private static final int ROUND_ITEMS = 5_000;
+    private static final int ROUNDS = 5;
+    private static final int FILL_STEP = 20_000;
+    private static final int FILL_OUTSTANDING = 800;
+
+    private final BenchCluster member;
+    private final GrowingFeature feature;
+    private final NamedFlags flags;
+    private final AtomicInteger items = new AtomicInteger();
+    private int nextOfRounds;
+
+    private GrowthCost(BenchCluster member, GrowingFeature feature, NamedFlags flags) {
+        this.member = member;
+        this.feature = feature;
+        this.flags = flags;
+        this.nextOfRounds = Math.max(flags.number("--few"), flags.number("--many"));
+    }
+
+    /// Prints a table in Markdown.
+    ///
+    /// @param arguments those after the word `cost`
+    /// @throws IllegalArgumentException if an argument is wrong
+    /// @throws IOException if a member stops
+    public static void run(List<String> arguments, Path program, List<String> jvmOptions, Consumer<String> out)
+            throws IOException {
+        var flags = new NamedFlags(arguments, DEFAULTS);
+        List<String> features = flags.choice("--features", FeatureItems.NAMES);
+        List.of("--few", "--many", "--seconds", "--warm-up").forEach(flags::number);
+        var options = new ArrayList<>(List.of("-Xmx4g"));
+        options.addAll(jvmOptions);
+        var althing = new AlthingSystem(program, SystemApi.ALTHING, options);
+        out.accept("| feature | items | added per second | heap, MiB | counted, MiB | resident, MiB |");
+        out.accept("|---|--:|--:|--:|--:|--:|");
+        for (String name : features) {
+            Path folder = Files.createTempDirectory("althing-bench");
+            List<Integer> ports = FreePorts.take(FeatureItems.PROTOCOLS.size());
+            try (BenchCluster member = althing.start(folder, 1, _ -> protocolFlags(ports));
+                    var clients = new FeatureItems(member.endpoints().getFirst(), ports)) {
+                new GrowthCost(member, clients.of(name), flags).measure(name, out);
+                // Its sessions need not end one by one.
+                member.kill(0);
+            } finally {
+                FileTrees.delete(folder);
+            }
+        }
+    }
+
+    private static List<String> protocolFlags(List<Integer> ports) {
+        var flags = new ArrayList<>(List.of("--protocols=" + String.join(",", FeatureItems.PROTOCOLS)));
+        for (int i = 0; i < ports.size(); i++) {
+            flags.add("--" + FeatureItems.PROTOCOLS.get(i) + "-listen-urls=tcp://127.0.0.1:" + ports.get(i));
+        }
+        return flags;
+    }
+
+    private void measure(String name, Consumer<String> out) throws IOException {
+        for (int wanted : List.of(flags.number("--few"), flags.number("--many"))) {
+            boolean isFirst = items.get() == 0;
+            String refusal = fill(wanted);
+            long residentBytes = member.usage(0).residentBytes();
+            double countedBytes = MemberMetrics.sum(member.endpoints(), "althing_budget_held_bytes{budget=\"state\"}");
+            long heapBytes = member.liveHeapBytes(0);
+            String rate = refusal.isEmpty()
+                    ? String.format(Locale.ROOT, "%,.0f", rate(isFirst ? flags.number("--warm-up") : 0))
+                    : "refused: " + refusal;
+            out.accept(String.format(
+                    Locale.ROOT,
+                    "| %s | %,d | %s | %,.0f | %,.0f | %,.0f |",
+                    name,
+                    items.get(),
+                    rate,
+                    heapBytes / MIB,
+                    countedBytes / MIB,
+                    residentBytes / MIB));
+            if (!refusal.isEmpty()) {
+                return;
+            }
+        }
+    }
+
+    /// Adds items until there are enough, or the time is over. Returns the first error; empty if there was none.
+    private String fill(int wanted) {
+        long fromNanos = System.nanoTime();
+        int batch = feature.batch();
+        try {
+            while (items.get() < wanted && Timing.secondsSince(fromNanos) < flags.number("--seconds")) {
+                int first = items.get();
+                int end = Math.min(wanted, first + FILL_STEP);
+                int requests = Math.ceilDiv(end - first, batch);
+                ClosedLoop.run("filling", requests, FILL_OUTSTANDING / batch, LIMIT_SECONDS, i -> {
+                    int from = first + i * batch;
+                    int to = Math.min(end, from + batch);
+                    return feature.filling().add(from, to).thenRun(() -> items.addAndGet(to - from));
+                });
+            }
+            return "";
+        } catch (IOException e) {
+            Throwable cause = e;
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            return String.valueOf(cause.getMessage()).replaceAll("[\\s|]+", " ");
+        }
+    }
+
+    /// Returns the median of the last rounds.
+    private double rate(double warmUpSeconds) throws IOException {
+        long fromNanos = System.nanoTime();
+        List<Double> rates = new ArrayList<>();
+        while (rates.size() < ROUNDS || Timing.secondsSince(fromNanos) < warmUpSeconds) {
+            rates.addFirst(round());
+        }
+        return rates.stream().limit(ROUNDS).sorted().toList().get(ROUNDS / 2);
+    }
+
+    /// Adds items with single requests, and removes them again, so that their number stays. Returns the rate of adding.
+    private double round() throws IOException {
+        int count = Math.min(ROUND_ITEMS, flags.number("--few"));
+        int first = nextOfRounds;
+        nextOfRounds += count;
+        var removals = new GrowingFeature.Removal[count];
+        double seconds = ClosedLoop.run("adding", count, FeatureItems.OUTSTANDING, LIMIT_SECONDS, i -> feature.single()
+                .apply(first + i)
+                .thenAccept(removal -> removals[i] = removal));
+        if (feature.removalOfAll() instanceof GrowingFeature.Removal all) {
+            TimedWait.get("removing", LIMIT_SECONDS, all.run().toCompletableFuture());
+        } else {
+            ClosedLoop.run("removing", count, FILL_OUTSTANDING, LIMIT_SECONDS, i -> removals[i].run());
+        }
+        return count / seconds;
+    }
+}
