@@ -22,7 +22,7 @@ commands_of_checkout() {
   test [Maven arguments]                     the whole test suite
   test --changed [REVISION]                  only modules that changed since REVISION (default HEAD) and those that use them
   test --only CLASS[#METHOD]                 one test class
-  bench [--peers etcd,zookeeper] [...]       compare with other systems, or measure a running cluster
+  bench [--peers etcd,zookeeper] [...]       compare with the replaced systems, or measure a running cluster
   sim --seeds N | --seed S [--trace]         run simulated clusters with injected faults
   sim gossip [AGENTS ...]                    measure the gossip of simulated agents
   sim references [SEEDS]                     run the reference counting of tasks among simulated processes

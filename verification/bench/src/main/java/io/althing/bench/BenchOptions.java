@@ -39,28 +39,28 @@ record BenchOptions(
         String key,
         String command) {
     static final String USAGE = """
-        usage: ./althing bench [--peers etcd,zookeeper,limit] [--workload W,...] [--trial T,...] [flags]
+        usage: ./althing bench [overview [--rows R,...|all] [--seconds S] [--report FILE.md]]
+               ./althing bench [--peers etcd,zookeeper,limit] [--workload W,...] [--trial T,...] [flags]
                ./althing bench --api zookeeper [--workload W,...] [--trial T,...] [flags]
                ./althing bench --endpoints HOST:PORT,... [--workload W,...] [flags]
-               ./althing bench --sdk
-               ./althing bench --messages
-               ./althing bench --locks
-                   ./althing bench --transact
-               ./althing bench --redis-failover
+               ./althing bench cost [--features F,...] [--few N] [--many N] [--seconds S] [--warm-up S]
+               ./althing bench kubernetes [--objects N] [--watches N] [--writers N] [--seconds S] [--rate R]
+                                          [--peers etcd|etcd36|etcd37|none]
                ./althing bench tasks [--millis N]
-                   ./althing bench kubernetes [--objects N] [--watches N] [--writers N] [--seconds S] [--rate R]
-                                              [--peers etcd|etcd36|none]
+               ./althing bench --sdk | --messages | --locks | --redis-failover | --transact
 
-        The first form starts Althing and the other systems for each run, one after the other, and compares them.
-        The second form compares Althing and ZooKeeper with the same client, that of ZooKeeper's protocol.
-        The third form measures a running cluster. The fourth form measures the overhead of the Java SDK.
-        The fifth form measures the CPU time that a member needs to apply messages.
-            The last form compares the Kubernetes API with kube-apiserver on etcd.
+        Without arguments, it compares Althing with each system that it replaces, and writes one page with one chart.
+        The second form starts Althing and the other systems for each run, one after the other, and compares them.
+        --api zookeeper compares Althing and ZooKeeper with the same client, that of ZooKeeper's protocol.
+        --endpoints measures a running cluster.
+        cost measures the rate and the memory of each feature with 10,000 and with a million items.
+        kubernetes compares the Kubernetes API with kube-apiserver on etcd.
+        --sdk measures the overhead of the Java SDK, and --messages the CPU time that a member needs for messages.
         --locks compares the speed of Redis' locks with others, and --redis-failover the effect of a failover.
         tasks compares tasks and actors with those of Ray, if python3 can import it.
         --transact compares transactions over keys with the STM of etcd's Go client, which it builds with Go.
 
-          --peers P,...         etcd (as installed), etcd36 (built with Go), zookeeper, limit (a gRPC server that
+          --peers P,...         etcd (as installed), etcd36 or etcd37 (built with Go), zookeeper, limit (a server that
                                 does nothing), or none (default: all that are installed);
                                 for messages kafka, kafka-unsynced, and with --members 1 rocketmq
           --api A               what Althing's clients use: etcd (default) or zookeeper
@@ -115,7 +115,7 @@ record BenchOptions(
             Map.entry("cert", ""),
             Map.entry("key", "")));
 
-    private static final List<String> ALL_PEERS = List.of("etcd", "etcd36", "zookeeper", "limit");
+    private static final List<String> ALL_PEERS = List.of("etcd", "etcd37", "zookeeper", "limit");
     private static final int OUTSTANDING_MAX = 50_000;
     /// The shorter warm-up of later loads on the same cluster.
     private static final double WARM_SECONDS = 8;

@@ -21,7 +21,7 @@ class BenchOptionsTest {
     void withoutFlagsAllPeersAreCompared() {
         BenchOptions benchOptions = parse("");
         assertThat(benchOptions.endpoints()).isEmpty();
-        assertThat(benchOptions.systems()).containsExactly("etcd", "etcd36", "zookeeper", "limit");
+        assertThat(benchOptions.systems()).containsExactly("etcd", "etcd37", "zookeeper", "limit");
         assertThat(benchOptions.workloads()).containsExactly(RequestMix.PUT, RequestMix.GET);
         assertThat(benchOptions.members()).containsExactly(3);
     }

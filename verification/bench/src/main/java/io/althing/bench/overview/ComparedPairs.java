@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -122,19 +123,17 @@ final class ComparedPairs {
     }
 
     private static Turn puts(ComparedSystem system, int keys) {
-        return (folder, members, meter) -> {
-            try (BenchCluster cluster = system.start(folder, members)) {
-                List<BenchConnection> connections = cluster.connect(CONNECTIONS, VALUE_BYTES);
-                try {
-                    for (int i = 0; i < OUTSTANDING; i++) {
-                        put(connections.get(i % CONNECTIONS), keys, meter);
-                    }
-                    return meter.measure(cluster);
-                } finally {
-                    connections.forEach(BenchConnection::close);
+        return (folder, members, meter) -> system.start(folder, members).useOnce(cluster -> {
+            List<BenchConnection> connections = cluster.connect(CONNECTIONS, VALUE_BYTES);
+            try {
+                for (int i = 0; i < OUTSTANDING; i++) {
+                    put(connections.get(i % CONNECTIONS), keys, meter);
                 }
+                return meter.measure(cluster);
+            } finally {
+                connections.forEach(BenchConnection::close);
             }
-        };
+        });
     }
 
     private static void put(BenchConnection connection, int keys, LoadMeter meter) {
@@ -154,20 +153,12 @@ final class ComparedPairs {
     private ComparedPair consul() {
         Turn ours = (folder, members, meter) -> {
             List<Integer> ports = FreePorts.take(members);
-            try (BenchCluster cluster = althing()
-                    .start(
-                            folder,
-                            members,
-                            i -> List.of(
-                                    "--protocols=consul", "--consul-listen-urls=tcp://127.0.0.1:" + ports.get(i)))) {
-                return consulWrites(cluster, ports, meter);
-            }
+            IntFunction<List<String>> flags =
+                    i -> List.of("--protocols=consul", "--consul-listen-urls=tcp://127.0.0.1:" + ports.get(i));
+            return althing().start(folder, members, flags).useOnce(cluster -> consulWrites(cluster, ports, meter));
         };
-        Turn theirs = (folder, members, meter) -> {
-            try (BenchCluster cluster = InstalledServers.consul(folder, members)) {
-                return consulWrites(cluster, ports(cluster), meter);
-            }
-        };
+        Turn theirs = (folder, members, meter) -> InstalledServers.consul(folder, members)
+                .useOnce(cluster -> consulWrites(cluster, ports(cluster), meter));
         return new ComparedPair(
                 "consul",
                 "Consul: writes of keys",
@@ -202,17 +193,14 @@ final class ComparedPairs {
 
     private TurnFigures locks(Path folder, int members, LoadMeter meter) throws IOException {
         List<Integer> ports = FreePorts.take(members);
-        try (BenchCluster cluster = althing().start(folder, members, LockTurn.flags(ports))) {
-            return LockTurn.measure(cluster, LockTurn.leader(ports.getFirst()), meter);
-        }
+        return althing()
+                .start(folder, members, LockTurn.flags(ports))
+                .useOnce(cluster -> LockTurn.measure(cluster, LockTurn.leader(ports.getFirst()), meter));
     }
 
     private static ComparedPair redis(Side ours, boolean isSynced) {
-        Turn theirs = (folder, _, meter) -> {
-            try (BenchCluster cluster = InstalledServers.redis(folder, isSynced)) {
-                return LockTurn.measure(cluster, ports(cluster).getFirst(), meter);
-            }
-        };
+        Turn theirs = (folder, _, meter) -> InstalledServers.redis(folder, isSynced)
+                .useOnce(cluster -> LockTurn.measure(cluster, ports(cluster).getFirst(), meter));
         return new ComparedPair(
                 isSynced ? "redis" : "redis-unsynced",
                 isSynced ? "Redis, synced: locks" : "Redis, not synced: locks",
@@ -228,11 +216,8 @@ final class ComparedPairs {
     }
 
     private static Turn messages(ComparedSystem system) {
-        return (folder, members, meter) -> {
-            try (BenchCluster cluster = system.start(folder, members)) {
-                return MessageTurn.measure(cluster, meter);
-            }
-        };
+        return (folder, members, meter) ->
+                system.start(folder, members).useOnce(cluster -> MessageTurn.measure(cluster, meter));
     }
 
     private ComparedPair kafka(Side ours, boolean isSynced) {
@@ -279,8 +264,6 @@ final class ComparedPairs {
     }
 
     private static TurnFigures objects(ApiServerProcesses server, LoadMeter meter) throws IOException {
-        try (var _ = server.processes()) {
-            return ConfigMapRequests.measure(server, meter);
-        }
+        return server.processes().useOnce(_ -> ConfigMapRequests.measure(server, meter));
     }
 }

@@ -5,12 +5,10 @@ import io.althing.bench.client.TimedWait;
 import io.althing.bench.load.LoadProfile;
 import io.althing.bench.load.RequestMix;
 import io.althing.bench.system.BenchCluster;
-import io.althing.bench.system.ComparedSystem;
 import io.althing.bench.trial.FailoverTrial;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.StartupTrial;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Arrays;
 
 /// What three members with etcd's API need at rest, and after failures.
@@ -23,34 +21,31 @@ record OperatingFigures(double idleBytes, long keys, double restartSeconds, doub
     /// Times are the median of this many.
     static final int TIMES = 3;
 
-    private static final int MEMBERS = 3;
+    static final int MEMBERS = 3;
 
-    static OperatingFigures measure(ComparedSystem system, Path folder, double idleSeconds, long keys)
-            throws IOException {
-        try (BenchCluster cluster = system.start(folder, MEMBERS)) {
-            TimedWait.pause(idleSeconds);
-            double idleBytes = (double) cluster.usage().residentBytes() / MEMBERS;
-            var load = new LoadProfile(
-                    RequestMix.PUT,
-                    ComparedPairs.CONNECTIONS,
-                    4 * ComparedPairs.OUTSTANDING,
-                    0,
-                    ComparedPairs.VALUE_BYTES,
-                    keys,
-                    0,
-                    0);
-            cluster.fill(load);
-            double[] restarts = new double[TIMES];
-            for (int i = 0; i < TIMES; i++) {
-                restarts[i] = restartFollower(cluster, i);
-            }
-            Arrays.sort(restarts);
-            double failoverMillis = new FailoverTrial()
-                    .run(cluster, new Scale(load, 0, 0, 0, 0, TIMES))
-                    .getFirst()
-                    .value();
-            return new OperatingFigures(idleBytes, keys, restarts[TIMES / 2], failoverMillis / 1e3);
+    static OperatingFigures measure(BenchCluster cluster, double idleSeconds, long keys) throws IOException {
+        TimedWait.pause(idleSeconds);
+        double idleBytes = (double) cluster.usage().residentBytes() / MEMBERS;
+        var load = new LoadProfile(
+                RequestMix.PUT,
+                ComparedPairs.CONNECTIONS,
+                4 * ComparedPairs.OUTSTANDING,
+                0,
+                ComparedPairs.VALUE_BYTES,
+                keys,
+                0,
+                0);
+        cluster.fill(load);
+        double[] restarts = new double[TIMES];
+        for (int i = 0; i < TIMES; i++) {
+            restarts[i] = restartFollower(cluster, i);
         }
+        Arrays.sort(restarts);
+        double failoverMillis = new FailoverTrial()
+                .run(cluster, new Scale(load, 0, 0, 0, 0, TIMES))
+                .getFirst()
+                .value();
+        return new OperatingFigures(idleBytes, keys, restarts[TIMES / 2], failoverMillis / 1e3);
     }
 
     private static double restartFollower(BenchCluster cluster, int round) throws IOException {

@@ -120,8 +120,8 @@ public final class OverviewRun {
     private Attempted<OperatingFigures> operation(ComparedSystem system) {
         say("etcd: measuring rest, restart and failover of " + system.name());
         long keys = (long) (ComparedPairs.KEYS * Math.min(1, schedule.seconds() / FULL_SECONDS));
-        return Attempted.of(
-                () -> inNewFolder(folder -> OperatingFigures.measure(system, folder, schedule.coldSeconds(), keys)));
+        return Attempted.of(() -> inNewFolder(folder -> system.start(folder, OperatingFigures.MEMBERS)
+                .useOnce(cluster -> OperatingFigures.measure(cluster, schedule.coldSeconds(), keys))));
     }
 
     private static <T> T inNewFolder(InFolder<T> task) throws IOException {

@@ -49,9 +49,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.MultiOperationRecord;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooDefs;
-import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.DeleteRequest;
+import org.apache.zookeeper.proto.ExistsRequest;
 
 /// The clients of all features of one member. Names have 40 bytes and come in no order; values have 256 random bytes.
 final class FeatureItems implements AutoCloseable {
@@ -178,13 +181,16 @@ final class FeatureItems implements AutoCloseable {
         LoadSession session =
                 LoadSession.open("127.0.0.1:" + port("zookeeper"), _ -> {}).join();
         opened.add(session);
-        return new GrowingFeature(number -> {
-            String path = "/" + name(number);
-            var create =
-                    new CreateRequest(path, value(number), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT.toFlag());
-            return session.request(ZooDefs.OpCode.create, create)
-                    .thenApply(_ -> () -> session.request(ZooDefs.OpCode.delete, new DeleteRequest(path, -1)));
-        });
+        var acl = ZooDefs.Ids.OPEN_ACL_UNSAFE;
+        IntFunction<Op> create = number -> Op.create("/" + name(number), value(number), acl, CreateMode.PERSISTENT);
+        IntFunction<CompletionStage<GrowingFeature.Removal>> single = number -> session.request(
+                        OpCode.create, create.apply(number).toRequestRecord())
+                .thenApply(_ -> () -> session.request(OpCode.delete, new DeleteRequest("/" + name(number), -1)));
+        // The header of the response to a transaction has no error code, so single requests follow it.
+        return new GrowingFeature(single, BATCH, (from, to) -> session.request(
+                        OpCode.multi, new MultiOperationRecord(each(from, to - 1, create)))
+                .thenCompose(_ -> single.apply(to - 1))
+                .thenCompose(_ -> session.request(OpCode.exists, new ExistsRequest("/" + name(from), false))));
     }
 
     private GrowingFeature consulKeys() {

@@ -23,12 +23,12 @@ import java.util.function.Consumer;
 /// `./althing bench cost`: the rate and the memory of a new member with few and with many items of one feature.
 public final class GrowthCost {
     private static final Map<String, String> DEFAULTS = Map.of(
-            "--features", "all", "--few", "10000", "--many", "1000000", "--seconds", "40", "--warm-up", "12");
+            "--features", "all", "--few", "10000", "--many", "1000000", "--seconds", "60", "--warm-up", "2");
     private static final double MIB = 1 << 20;
     private static final double LIMIT_SECONDS = 120;
-    private static final int ROUND_ITEMS = 5_000;
+    private static final int ROUND_ITEMS = 2_000;
     private static final int ROUNDS = 5;
-    private static final int FILL_STEP = 20_000;
+    private static final int FILL_STEP = 10_000;
     private static final int FILL_OUTSTANDING = 800;
 
     private final BenchCluster member;
@@ -54,7 +54,8 @@ public final class GrowthCost {
         var flags = new NamedFlags(arguments, DEFAULTS);
         List<String> features = flags.choice("--features", FeatureItems.NAMES);
         List.of("--few", "--many", "--seconds", "--warm-up").forEach(flags::number);
-        var options = new ArrayList<>(List.of("-Xmx4g"));
+        // The second JIT compiler would still be busy at the first size, and done at the second.
+        var options = new ArrayList<>(List.of("-Xmx4g", "-XX:TieredStopAtLevel=1"));
         options.addAll(jvmOptions);
         var althing = new AlthingSystem(program, SystemApi.ALTHING, options);
         out.accept("| feature | items | added per second | heap, MiB | counted, MiB | resident, MiB |");

@@ -196,6 +196,22 @@ public final class BenchCluster implements AutoCloseable {
         return LiveHeap.bytes(processes.get(member).pid());
     }
 
+    /// A task that uses a cluster.
+    public interface Use<T> {
+        T of(BenchCluster cluster) throws IOException;
+    }
+
+    /// Runs the task, and then kills all members, which is seconds faster than [#close].
+    public <T> T useOnce(Use<T> task) throws IOException {
+        try {
+            return task.of(this);
+        } finally {
+            for (int i = 0; i < processes.size(); i++) {
+                kill(i);
+            }
+        }
+    }
+
     @Override
     public void close() {
         processes.forEach(Process::destroy);

@@ -1,0 +1,40 @@
+package io.althing.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.bench.overview.OverviewRun;
+import io.althing.bench.sizing.GrowthCost;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Runs the measurements of the benchmark that have their own word on the command line, with real members.
+@EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+class BenchComparisonsTest {
+    private static final Path PROGRAM = Path.of(System.getProperty("althing.program"));
+    private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+
+    @Test
+    void theOverviewHasAChosenRowAndNamesTheOthers(@TempDir Path folder) throws IOException {
+        Path page = folder.resolve("overview.md");
+        var flags = List.of("--rows", "zookeeper", "--seconds", "8", "--report", page.toString());
+        OverviewRun.run(flags, PROGRAM, List.of(QUICK_COMPILER), Path.of("../.."), "a machine", _ -> {});
+        assertThat(page).content().contains("| ZooKeeper: writes | Althing | ", "- etcd: puts (it was not chosen");
+    }
+
+    /// The benchmark reads the member's metrics and its heap after the refusal, and fails if the member has stopped.
+    @ParameterizedTest
+    @ValueSource(strings = {"znodes", "redis-keys", "kubernetes-objects"})
+    void dataThatWouldFillTheHeapIsRefused(String feature) throws IOException {
+        var rows = new ArrayList<String>();
+        var flags = List.of("--features", feature, "--few", "1000000", "--seconds", "600");
+        GrowthCost.run(flags, PROGRAM, List.of("-Xmx64m", QUICK_COMPILER), rows::add);
+        assertThat(rows.getLast()).containsPattern("refused: .*(QUOTAEXCEEDED|OOM|space)");
+    }
+}
