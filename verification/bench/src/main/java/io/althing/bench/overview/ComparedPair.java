@@ -29,11 +29,11 @@ record ComparedPair(
 
     /// Rows that have the same side share its figures.
     ///
-    /// @param isLong whether its turn has the full length; otherwise the warm part follows the cold one
-    /// @param hasOwnClient false if it has the client of Althing's side, which is then warm already
+    /// @param isLong whether its turn has the full length; otherwise a short warm part follows the cold one
+    /// @param hasOwnClient whether another system needs another client than Althing
     record Side(Turn turn, boolean isLong, boolean hasOwnClient) {
         static Side ofAlthing(Turn turn) {
-            return new Side(turn, true, true);
+            return new Side(turn, true, false);
         }
     }
 }

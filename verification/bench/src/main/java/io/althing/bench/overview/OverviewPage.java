@@ -25,11 +25,11 @@ final class OverviewPage {
 
             All figures are from one run, with the servers and the load on one machine:
             %3$s.
-            The systems took turns, each with a new cluster. Compare within a row only, and ignore differences of 10 %%.
+            The systems took turns, each with a new cluster. Compare within a load, and ignore differences of 10 %%.
 
-            - **Cold** is the first %4$s s after the cluster began to serve. The client had warmed up on another cluster.
+            - **Cold** is the first %4$s s after the cluster began to serve. The client had warmed up before.
             - **Warm** is the last %5$s s of a turn of %6$s s. Consul, Redis and kube-apiserver do not compile code while
-              they run, so their warm part follows the cold one at once.
+              they run, so their warm part is the second %4$s s.
             - CPU time and resident memory are the sums of all processes of a system. The memory is that at the end.
             """;
     private static final String NOT_STARTED = """

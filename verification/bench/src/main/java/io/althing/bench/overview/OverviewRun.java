@@ -85,8 +85,16 @@ public final class OverviewRun {
     Attempted<OverviewRow> row(ComparedPair pair) {
         Attempted<OverviewRow> row = Attempted.of(() -> {
             String version = pair.version().find();
-            return new OverviewRow(
-                    pair, version, turn(pair, pair.ours(), "Althing"), turn(pair, pair.theirs(), version));
+            boolean hasTwoClients = pair.theirs().hasOwnClient();
+            if (!measured.containsKey(pair.ours())) {
+                // Most other systems are faster in their first seconds, and so give the client more work.
+                warmClient(pair, hasTwoClients ? pair.ours() : pair.theirs());
+            }
+            TurnFigures ours = turn(pair, pair.ours(), "Althing");
+            if (hasTwoClients) {
+                warmClient(pair, pair.theirs());
+            }
+            return new OverviewRow(pair, version, ours, turn(pair, pair.theirs(), version));
         });
         say(pair.title() + ": "
                 + (row.value() instanceof OverviewRow done
@@ -95,16 +103,16 @@ public final class OverviewRun {
         return row;
     }
 
+    /// This process is a JVM too. It compiles the client beside one member, whose figures and failures do not matter.
+    private void warmClient(ComparedPair pair, Side side) {
+        say(pair.name() + ": warming the client");
+        var meter = new LoadMeter(Schedule.of(schedule.coldSeconds() / 2));
+        Attempted.of(() -> inNewFolder(folder -> side.turn().run(folder, 1, meter)));
+    }
+
     private TurnFigures turn(ComparedPair pair, Side side, String system) throws IOException {
         if (measured.get(side) instanceof TurnFigures earlier) {
             return earlier;
-        }
-        if (side.hasOwnClient()) {
-            // This process is a JVM too. A cluster that is thrown away lets it compile the client, and the figures of
-            // that cluster do not matter.
-            say(pair.name() + ": warming the client of " + system);
-            var meter = new LoadMeter(Schedule.of(schedule.coldSeconds() / 2));
-            Attempted.of(() -> inNewFolder(folder -> side.turn().run(folder, 1, meter)));
         }
         say(pair.name() + ": measuring " + system);
         var meter = new LoadMeter(side.isLong() ? schedule : schedule.withoutWarmUp());

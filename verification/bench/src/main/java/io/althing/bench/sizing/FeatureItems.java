@@ -44,6 +44,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -241,17 +242,21 @@ final class FeatureItems implements AutoCloseable {
                         .future());
     }
 
-    /// Single messages cannot be removed, so they go to a second topic, which is deleted after each round.
+    /// Single messages cannot be removed, so each round has a topic of its own, which is deleted after it.
     private GrowingFeature messages() {
         var admin = sdk.messagingAdmin();
-        admin.create(TopicSettings.of(ROUND)).await();
+        var rounds = new AtomicInteger();
+        admin.create(TopicSettings.of(ROUND + rounds)).await();
         IntFunction<NewMessage> message = number -> NewMessage.of(value(number));
-        GrowingFeature.Removal renewal = () -> admin.deleteTopic(ROUND)
+        GrowingFeature.Removal renewal = () -> admin.deleteTopic(ROUND + rounds)
                 .future()
-                .thenCompose(_ -> admin.create(TopicSettings.of(ROUND)).future());
+                .thenCompose(_ -> admin.create(TopicSettings.of(ROUND + rounds.incrementAndGet()))
+                        .future());
         return new GrowingFeature(
-                number ->
-                        sdk.topic(ROUND).publish(message.apply(number)).future().thenApply(_ -> renewal),
+                number -> sdk.topic(ROUND + rounds)
+                        .publish(message.apply(number))
+                        .future()
+                        .thenApply(_ -> renewal),
                 BATCH,
                 (from, to) -> sdk.topic(KEPT)
                         .publish(each(from, to, message).toArray(NewMessage[]::new))

@@ -22,7 +22,7 @@ public final class LoadMeter {
 
         /// For servers that do not compile their code while they run.
         public Schedule withoutWarmUp() {
-            return new Schedule(coldSeconds + warmSeconds, coldSeconds, warmSeconds);
+            return new Schedule(2 * coldSeconds, coldSeconds, coldSeconds);
         }
     }
 

@@ -50,7 +50,7 @@ class OverviewPageTest {
 
     @Test
     void aMissingSystemAndAFailedTurnAreNamedAndTheOtherRowsStay() throws IOException {
-        Side ours = side(1_000, 8_000, true);
+        Side ours = side(1_000, 8_000, false);
         Side failing = new Side(
                 (_, _, _) -> {
                     throw new IllegalStateException("no\nleader");
@@ -72,14 +72,14 @@ class OverviewPageTest {
 
     @Test
     void aNewClientIsWarmedOnOneMemberAndASharedSideIsMeasuredOnce() throws IOException {
-        Side ours = side(1, 1, true);
+        Side ours = side(1, 1, false);
         write(pair("a", () -> "A", ours, side(1, 1, false)), pair("b", () -> "B", ours, side(1, 1, true)));
         assertThat(startedMembers).containsExactly(1, 3, 3, 1, 3);
     }
 
     @Test
     void barsLeadFromOneToTheRatioOnALogarithmicScale() throws Exception {
-        Side ours = side(1_000, 8_000, true);
+        Side ours = side(1_000, 8_000, false);
         Path file = write(
                 pair("a", () -> "A", ours, side(2_000, 2_000, false)),
                 pair("b", () -> "B", ours, side(0, 8_000, false)));
