@@ -84,6 +84,28 @@ class MemoryLimitsTest {
     }
 
     @Test
+    void objectsOfOtherKindsCountAKibibyteEachAndTakeAFifthOfTheHeap() {
+        solo.api.create(MAPS, SoloApi.object(MAPS, "a", "{}"), OPTIONS).join();
+        int existing = solo.service.objects.read(ObjectTables.OBJECTS.all()::count);
+        long heapBytes = (existing + 1L) * 5 * 1024;
+        ReadQueue queue = solo.context.newRequestQueue("small-heap", 1, 10);
+        ObjectApi api = new ObjectService(
+                        solo.service.objects, caller -> new ClientLink(solo.context, queue, caller), heapBytes)
+                .forUser(SoloApi.ADMIN);
+        api.create(MAPS, SoloApi.object(MAPS, "b", "{}"), OPTIONS).join();
+        assertThat(failureOf(api.create(MAPS, SoloApi.object(MAPS, "c", "{}"), OPTIONS)))
+                .hasMessageContaining("exceeded quota")
+                .hasMessageContaining("more heap");
+
+        var change = SoloApi.json("{'data':{'key':'value'}}");
+        api.patch(MAPS, "default", "a", ObjectApi.PatchType.MERGE, change, OPTIONS)
+                .join();
+        api.delete(MAPS, "default", "b", ObjectJson.object(), OPTIONS).join();
+        assertThat(api.create(MAPS, SoloApi.object(MAPS, "c", "{}"), OPTIONS).join())
+                .isNotNull();
+    }
+
+    @Test
     void aSmallObjectWithManyValuesIsRefused() {
         assertThat(failureOf(solo.api.create(PODS, pod("default", "p", 45_000), OPTIONS)))
                 .hasMessageContaining("too many values");

@@ -16,6 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// leader, or for authorisation at each member. Objects that did not fit would stop each leader in
 /// turn. Any thread.
 ///
+/// The leader keeps the metadata of all other objects too, so their number has a limit.
+///
 /// Nothing is stored for this. A member adds up what it admits, and measures the state again after
 /// a part of the limit, so the other members can each exceed the limit by that part.
 final class ParsedObjectQuota {
@@ -40,6 +42,11 @@ final class ParsedObjectQuota {
 
     private static final String ALL = "";
     private static final int ALL_PART_OF_HEAP = 3;
+    private static final int METADATA_PART_OF_HEAP = 5;
+
+    /// What the controllers need for an object of which they keep the metadata only, with a few owners.
+    private static final int METADATA_BYTES = 1 << 10;
+
     private static final int UNMEASURED_PART = 16;
 
     /// Beyond the limit, objects may still grow by this part of it, so that pods get their status.
@@ -49,6 +56,7 @@ final class ParsedObjectQuota {
     private static final int NAMESPACES_MAX = 100_000;
 
     private final long allBytesMax;
+    private final long objectsMax;
     private final Map<String, Usage> byNamespace = new ConcurrentHashMap<>();
 
     /// Guarded by itself.
@@ -60,12 +68,14 @@ final class ParsedObjectQuota {
 
     ParsedObjectQuota(long heapBytes) {
         this.allBytesMax = heapBytes / ALL_PART_OF_HEAP;
+        this.objectsMax = heapBytes / METADATA_PART_OF_HEAP / METADATA_BYTES;
     }
 
     /// @throws ApiStatusException 403 if the namespace or all together are full, and 413 for a large object
     void admit(MemberObjects objects, WriteTarget target, ObjectContent content) {
         StoredKey key = target.key();
         if (!KINDS.contains(key.resource())) {
+            admitMetadata(objects, target);
             return;
         }
         long bytes = memoryOf(key, content);
@@ -86,6 +96,16 @@ final class ParsedObjectQuota {
         }
         add(objects, target, key.namespace(), allBytesMax / 2, growth);
         add(objects, target, ALL, allBytesMax, growth);
+    }
+
+    private void admitMetadata(MemberObjects objects, WriteTarget target) {
+        if (target.version() == null && objects.read(ObjectTables.OBJECTS.all()::count) >= objectsMax) {
+            throw ApiStatusException.forbidden(
+                    target.type(),
+                    target.key().name(),
+                    "exceeded quota: the members have memory for " + objectsMax
+                            + " objects: delete some, or give the members more heap");
+        }
     }
 
     private void add(MemberObjects objects, WriteTarget target, String namespace, long limit, long growth) {
