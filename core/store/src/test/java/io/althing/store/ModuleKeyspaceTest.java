@@ -89,6 +89,20 @@ class ModuleKeyspaceTest {
         assertThat(pairs(module)).containsExactly("a=1", "b=2", "c=3", "d=4");
     }
 
+    /// The alarm NOSPACE depends on this estimate.
+    @ParameterizedTest
+    @FieldSource("BOTH")
+    void keysCountAsMemoryAndTheirValuesIfTheyAreResident(ScriptModule module) {
+        apply(module.request("put a " + "x".repeat(10_000)));
+        long counted = store.memoryBytes();
+        long valueBytes = module.keyspaceOptions().isResident() ? 10_000 : 0;
+        assertThat(counted - valueBytes).isBetween(1L, 1_000L);
+        restart();
+        assertThat(store.memoryBytes()).isEqualTo(counted);
+        apply(module.request("delete a"));
+        assertThat(store.memoryBytes()).isZero();
+    }
+
     @Test
     void modulesSeeTheTimeOfTheLogWhichNeverGoesBack() {
         apply(ON_DISK.request("time t"));
