@@ -35,6 +35,6 @@ class BenchComparisonsTest {
         var rows = new ArrayList<String>();
         var flags = List.of("--features", feature, "--few", "1000000", "--seconds", "600");
         GrowthCost.run(flags, PROGRAM, List.of("-Xmx64m", QUICK_COMPILER), rows::add);
-        assertThat(rows.getLast()).containsPattern("refused: .*(QUOTAEXCEEDED|OOM|space)");
+        assertThat(rows.getLast()).containsPattern("ended by .*(QUOTAEXCEEDED|OOM|exceeded quota)");
     }
 }

@@ -26,7 +26,9 @@ public final class GrowthCost {
             "--features", "all", "--few", "10000", "--many", "1000000", "--seconds", "60", "--warm-up", "2");
     private static final double MIB = 1 << 20;
     private static final double LIMIT_SECONDS = 120;
-    private static final int ROUND_ITEMS = 2_000;
+    private static final int ROUND_ITEMS_MIN = 200;
+    private static final int ROUND_ITEMS_MAX = 2_000;
+    private static final double ROUND_SECONDS = 0.3;
     private static final int ROUNDS = 5;
     private static final int FILL_STEP = 10_000;
     private static final int FILL_OUTSTANDING = 800;
@@ -85,13 +87,13 @@ public final class GrowthCost {
     private void measure(String name, Consumer<String> out) throws IOException {
         for (int wanted : List.of(flags.number("--few"), flags.number("--many"))) {
             boolean isFirst = items.get() == 0;
-            String refusal = fill(wanted);
+            String error = fill(wanted);
             long residentBytes = member.usage(0).residentBytes();
             double countedBytes = MemberMetrics.sum(member.endpoints(), "althing_budget_held_bytes{budget=\"state\"}");
             long heapBytes = member.liveHeapBytes(0);
-            String rate = refusal.isEmpty()
+            String rate = error.isEmpty()
                     ? String.format(Locale.ROOT, "%,.0f", rate(isFirst ? flags.number("--warm-up") : 0))
-                    : "refused: " + refusal;
+                    : "ended by " + error;
             out.accept(String.format(
                     Locale.ROOT,
                     "| %s | %,d | %s | %,.0f | %,.0f | %,.0f |",
@@ -101,7 +103,7 @@ public final class GrowthCost {
                     heapBytes / MIB,
                     countedBytes / MIB,
                     residentBytes / MIB));
-            if (!refusal.isEmpty()) {
+            if (!error.isEmpty()) {
                 return;
             }
         }
@@ -125,8 +127,8 @@ public final class GrowthCost {
             return "";
         } catch (IOException e) {
             Throwable cause = e;
-            while (cause.getCause() != null) {
-                cause = cause.getCause();
+            while (cause.getCause() instanceof Throwable deeper && deeper.getMessage() != null) {
+                cause = deeper;
             }
             return String.valueOf(cause.getMessage()).replaceAll("[\\s|]+", " ");
         }
@@ -137,14 +139,14 @@ public final class GrowthCost {
         long fromNanos = System.nanoTime();
         List<Double> rates = new ArrayList<>();
         while (rates.size() < ROUNDS || Timing.secondsSince(fromNanos) < warmUpSeconds) {
-            rates.addFirst(round());
+            long count = rates.isEmpty() ? 0 : Math.round(rates.getFirst() * ROUND_SECONDS);
+            rates.addFirst(round(Math.clamp(count, ROUND_ITEMS_MIN, ROUND_ITEMS_MAX)));
         }
         return rates.stream().limit(ROUNDS).sorted().toList().get(ROUNDS / 2);
     }
 
     /// Adds items with single requests, and removes them again, so that their number stays. Returns the rate of adding.
-    private double round() throws IOException {
-        int count = Math.min(ROUND_ITEMS, flags.number("--few"));
+    private double round(int count) throws IOException {
         int first = nextOfRounds;
         nextOfRounds += count;
         var removals = new GrowingFeature.Removal[count];
