@@ -14,7 +14,14 @@ import java.nio.file.Path;
 /// @param members of Althing
 /// @param version of the other system
 record ComparedPair(
-        String name, String title, String load, String guarantee, int members, Version version, Side ours, Side theirs) {
+        String name,
+        String title,
+        String load,
+        String guarantee,
+        int members,
+        Version version,
+        Side ours,
+        Side theirs) {
     interface Version {
         /// Builds or downloads the system if necessary.
         ///

@@ -9,7 +9,9 @@ import io.althing.bench.trial.FailoverTrial;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.StartupTrial;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 
 /// What three members with etcd's API need at rest, and after failures.
 ///
@@ -23,6 +25,8 @@ record OperatingFigures(double idleBytes, long keys, double restartSeconds, doub
 
     static final int MEMBERS = 3;
 
+    private static final double FILL_SECONDS_MAX = 120;
+
     static OperatingFigures measure(BenchCluster cluster, double idleSeconds, long keys) throws IOException {
         TimedWait.pause(idleSeconds);
         double idleBytes = (double) cluster.usage().residentBytes() / MEMBERS;
@@ -35,7 +39,8 @@ record OperatingFigures(double idleBytes, long keys, double restartSeconds, doub
                 keys,
                 0,
                 0);
-        cluster.fill(load);
+        // Puts wait for a member that has stopped, so the limit needs another thread.
+        TimedWait.get("writing the keys", FILL_SECONDS_MAX, CompletableFuture.runAsync(() -> fill(cluster, load)));
         double[] restarts = new double[TIMES];
         for (int i = 0; i < TIMES; i++) {
             restarts[i] = restartFollower(cluster, i);
@@ -46,6 +51,14 @@ record OperatingFigures(double idleBytes, long keys, double restartSeconds, doub
                 .getFirst()
                 .value();
         return new OperatingFigures(idleBytes, keys, restarts[TIMES / 2], failoverMillis / 1e3);
+    }
+
+    private static void fill(BenchCluster cluster, LoadProfile load) {
+        try {
+            cluster.fill(load);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static double restartFollower(BenchCluster cluster, int round) throws IOException {

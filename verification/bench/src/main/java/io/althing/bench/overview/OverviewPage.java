@@ -27,9 +27,9 @@ final class OverviewPage {
             %3$s.
             The systems took turns, each with a new cluster. Compare within a load, and ignore differences of 10 %%.
 
-            - **Cold** is the first %4$s s after the cluster began to serve. The client had warmed up before.
-            - **Warm** is the last %5$s s of a turn of %6$s s. Consul, Redis and kube-apiserver do not compile code while
-              they run, so their warm part is the second %4$s s.
+            - **Cold** is the first %4$s s after the cluster began to serve. The client was warm already.
+            - **Warm** is the last %5$s s of a turn of %6$s s. Consul, Redis and kube-apiserver do not compile code
+              while they run, so their warm part is the second %4$s s.
             - CPU time and resident memory are the sums of all processes of a system. The memory is that at the end.
             """;
     private static final String NOT_STARTED = """
@@ -87,7 +87,7 @@ final class OverviewPage {
                     theirs.idleBytes() / MIB);
             compare("pause of puts after `kill -9` of the leader, s", ours.failoverSeconds(), theirs.failoverSeconds());
             compare(
-                    String.format(Locale.ROOT, "restart of a killed follower with %,d keys, until a put, s", ours.keys()),
+                    String.format(Locale.ROOT, "restart of a follower with %,d keys until a put, s", ours.keys()),
                     ours.restartSeconds(),
                     theirs.restartSeconds());
             operation.append("\nThe last two are medians of " + OperatingFigures.TIMES + ".\n");

@@ -30,7 +30,11 @@ class OverviewPageTest {
                 (_, members, _) -> {
                     startedMembers.add(members);
                     return new TurnFigures(
-                            new TurnFigures.Period(cold, 90, 800), new TurnFigures.Period(warm, 9, 80), warm, 1 << 30, 0);
+                            new TurnFigures.Period(cold, 90, 800),
+                            new TurnFigures.Period(warm, 9, 80),
+                            warm,
+                            1 << 30,
+                            0);
                 },
                 true,
                 hasOwnClient);
