@@ -71,12 +71,9 @@ public final class BenchCluster implements AutoCloseable {
         ProcessBuilder before = members.get(member);
         List<String> command = new ArrayList<>(before.command());
         command.addAll(List.of(moreFlags));
-        processes.set(
-                member,
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(before.redirectOutput())
-                        .start());
+        ProcessBuilder again = new ProcessBuilder(command).redirectErrorStream(true);
+        again.environment().putAll(before.environment());
+        processes.set(member, again.redirectOutput(before.redirectOutput()).start());
     }
 
     /// SIGSTOP for all members: as behind a cut network, clients get neither a response nor an error.
@@ -197,6 +194,22 @@ public final class BenchCluster implements AutoCloseable {
     /// The same for one member.
     public long liveHeapBytes(int member) throws IOException {
         return LiveHeap.bytes(processes.get(member).pid());
+    }
+
+    /// A task that uses a cluster.
+    public interface Use<T> {
+        T of(BenchCluster cluster) throws IOException;
+    }
+
+    /// Runs the task, and then kills all members, which is seconds faster than [#close].
+    public <T> T useOnce(Use<T> task) throws IOException {
+        try {
+            return task.of(this);
+        } finally {
+            for (int i = 0; i < processes.size(); i++) {
+                kill(i);
+            }
+        }
     }
 
     @Override
