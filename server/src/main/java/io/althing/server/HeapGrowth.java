@@ -68,7 +68,8 @@ final class HeapGrowth {
         // This collection tells how much is live. If the old generation is full, it leaves objects in the young one,
         // and the JVM would allocate in the old one from then on: the second collection moves them.
         System.gc();
-        long liveBytes = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        long liveBytes =
+                ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
         long freePercent = Math.clamp(100 - 100 * liveBytes / wantedBytes, 0, 99);
         var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         String least = options.getVMOption("MinHeapFreeRatio").getValue();

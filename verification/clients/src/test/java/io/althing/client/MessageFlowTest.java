@@ -61,7 +61,8 @@ class MessageFlowTest {
         topic.publish(NewMessage.of("a"), NewMessage.of("b"), NewMessage.of("c"))
                 .await();
         isHanging.await();
-        Polling.await("the consumer prefetches", LONG, () -> state(client, topic).waiting() == 0);
+        Polling.await(
+                "the consumer prefetches", LONG, () -> state(client, topic).waiting() == 0);
         return consumer;
     }
 

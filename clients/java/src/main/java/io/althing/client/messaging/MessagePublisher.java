@@ -28,8 +28,7 @@ final class MessagePublisher implements Flow.Publisher<ReceivedMessage> {
     private final class Subscription implements Flow.Subscription {
         private final Flow.Subscriber<? super ReceivedMessage> subscriber;
         private final SequentialExecutor executor = new SequentialExecutor(rpc.callbacks());
-        private final MessageStream stream =
-                new MessageStream(rpc, topic, options, all -> all.forEach(this::received));
+        private final MessageStream stream = new MessageStream(rpc, topic, options, all -> all.forEach(this::received));
         private volatile boolean isCancelled;
 
         Subscription(Flow.Subscriber<? super ReceivedMessage> subscriber) {

@@ -32,7 +32,8 @@ public final class NamedFlags {
 
     /// Returns the words of a list with commas, or all known ones for the word `all`.
     public List<String> choice(String name, List<String> known) {
-        List<String> words = text(name).equals("all") ? known : List.of(text(name).split(",", -1));
+        List<String> words =
+                text(name).equals("all") ? known : List.of(text(name).split(",", -1));
         if (!known.containsAll(words)) {
             throw new IllegalArgumentException(
                     name + " must be all, or some of " + String.join(",", known) + ", not " + text(name));

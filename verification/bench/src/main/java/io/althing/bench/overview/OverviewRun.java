@@ -65,8 +65,8 @@ public final class OverviewRun {
                 + (String.join(",", chosen).equals(DEFAULT_ROWS) && seconds == FULL_SECONDS
                         ? ""
                         : " overview --rows " + flags.text("--rows") + " --seconds " + seconds);
-        var page = new OverviewPage(
-                command, machine + ", on " + LocalDate.now(ZoneOffset.UTC), run.schedule, jvmOptions);
+        var page =
+                new OverviewPage(command, machine + ", on " + LocalDate.now(ZoneOffset.UTC), run.schedule, jvmOptions);
         Path file = Path.of(flags.text("--report")).toAbsolutePath();
         for (ComparedPair pair : all) {
             boolean isChosen = chosen.contains(pair.name());

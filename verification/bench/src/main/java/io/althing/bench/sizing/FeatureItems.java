@@ -155,7 +155,8 @@ final class FeatureItems implements AutoCloseable {
                 (from, to) -> {
                     var all = TxnRequest.newBuilder();
                     each(from, to, FeatureItems::put)
-                            .forEach(put -> all.addSuccess(RequestOp.newBuilder().setRequestPut(put)));
+                            .forEach(
+                                    put -> all.addSuccess(RequestOp.newBuilder().setRequestPut(put)));
                     return UnaryResponse.<TxnResponse>to(response -> etcd.kvs().txn(all.build(), response));
                 });
     }
@@ -167,9 +168,9 @@ final class FeatureItems implements AutoCloseable {
 
     private GrowingFeature leases() {
         var grant = LeaseGrantRequest.newBuilder().setTTL(LIFETIME.toSeconds()).build();
-        return new GrowingFeature(
-                _ -> UnaryResponse.<LeaseGrantResponse>to(response -> etcd.leases().leaseGrant(grant, response))
-                        .thenApply(lease -> () -> revoke(lease.getID())));
+        return new GrowingFeature(_ -> UnaryResponse.<LeaseGrantResponse>to(
+                        response -> etcd.leases().leaseGrant(grant, response))
+                .thenApply(lease -> () -> revoke(lease.getID())));
     }
 
     private CompletionStage<?> revoke(long lease) {
@@ -188,10 +189,12 @@ final class FeatureItems implements AutoCloseable {
                         OpCode.create, create.apply(number).toRequestRecord())
                 .thenApply(_ -> () -> session.request(OpCode.delete, new DeleteRequest("/" + name(number), -1)));
         // The header of the response to a transaction has no error code, so single requests follow it.
-        return new GrowingFeature(single, BATCH, (from, to) -> session.request(
-                        OpCode.multi, new MultiOperationRecord(each(from, to - 1, create)))
-                .thenCompose(_ -> single.apply(to - 1))
-                .thenCompose(_ -> session.request(OpCode.exists, new ExistsRequest("/" + name(from), false))));
+        return new GrowingFeature(
+                single,
+                BATCH,
+                (from, to) -> session.request(OpCode.multi, new MultiOperationRecord(each(from, to - 1, create)))
+                        .thenCompose(_ -> single.apply(to - 1))
+                        .thenCompose(_ -> session.request(OpCode.exists, new ExistsRequest("/" + name(from), false))));
     }
 
     private GrowingFeature consulKeys() {
@@ -273,21 +276,26 @@ final class FeatureItems implements AutoCloseable {
 
     private GrowingFeature locks() {
         Map<Integer, CompletableFuture<Session>> sessions = new ConcurrentHashMap<>();
-        IntFunction<CompletableFuture<Session>> holder =
-                number -> sessions.computeIfAbsent(number / LOCKS_OF_SESSION, _ -> sdk.sessions()
+        IntFunction<CompletableFuture<Session>> holder = number -> sessions.computeIfAbsent(
+                number / LOCKS_OF_SESSION,
+                _ -> sdk.sessions()
                         .open(SessionOptions.defaults().ttl(LIFETIME))
                         .future());
         return new GrowingFeature(
                 number -> holder.apply(number)
-                        .thenCompose(session ->
-                                sdk.locks().lock(name(number)).in(session).acquire().future())
+                        .thenCompose(session -> sdk.locks()
+                                .lock(name(number))
+                                .in(session)
+                                .acquire()
+                                .future())
                         .thenApply(grant -> () -> grant.release().future()),
                 BATCH,
-                (from, to) -> holder.apply(from).thenCompose(session -> sdk.locks()
-                        .all(each(from, to, FeatureItems::name))
-                        .in(session)
-                        .acquire()
-                        .future()));
+                (from, to) -> holder.apply(from)
+                        .thenCompose(session -> sdk.locks()
+                                .all(each(from, to, FeatureItems::name))
+                                .in(session)
+                                .acquire()
+                                .future()));
     }
 
     private GrowingFeature redisKeys() {
@@ -320,9 +328,9 @@ final class FeatureItems implements AutoCloseable {
                 0);
         var http = new Pool<>(() -> new LeanHttpClient(port("kubernetes"), tls, ""));
         String path = ConfigMapRequests.PATH;
-        return new GrowingFeature(
-                number -> http.run(each -> each.call("POST", path, ConfigMapRequests.body(name(number))))
-                        .thenApply(_ -> () -> http.run(each -> each.call("DELETE", path + "/" + name(number), ""))));
+        return new GrowingFeature(number -> http.run(
+                        each -> each.call("POST", path, ConfigMapRequests.body(name(number))))
+                .thenApply(_ -> () -> http.run(each -> each.call("DELETE", path + "/" + name(number), ""))));
     }
 
     private int port(String protocol) {

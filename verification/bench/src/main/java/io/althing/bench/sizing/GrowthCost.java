@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 
 /// `./althing bench cost`: the rate and the memory of a new member with few and with many items of one feature.
 public final class GrowthCost {
-    private static final Map<String, String> DEFAULTS = Map.of(
-            "--features", "all", "--few", "10000", "--many", "1000000", "--seconds", "60", "--warm-up", "2");
+    private static final Map<String, String> DEFAULTS =
+            Map.of("--features", "all", "--few", "10000", "--many", "1000000", "--seconds", "60", "--warm-up", "2");
     private static final double MIB = 1 << 20;
     private static final double LIMIT_SECONDS = 120;
     private static final int ROUND_ITEMS_MIN = 200;
@@ -150,9 +150,12 @@ public final class GrowthCost {
         int first = nextOfRounds;
         nextOfRounds += count;
         var removals = new GrowingFeature.Removal[count];
-        double seconds = ClosedLoop.run("adding", count, FeatureItems.OUTSTANDING, LIMIT_SECONDS, i -> feature.single()
-                .apply(first + i)
-                .thenAccept(removal -> removals[i] = removal));
+        double seconds = ClosedLoop.run(
+                "adding",
+                count,
+                FeatureItems.OUTSTANDING,
+                LIMIT_SECONDS,
+                i -> feature.single().apply(first + i).thenAccept(removal -> removals[i] = removal));
         if (feature.removalOfAll() instanceof GrowingFeature.Removal all) {
             TimedWait.get("removing", LIMIT_SECONDS, all.run().toCompletableFuture());
         } else {
