@@ -50,10 +50,12 @@ record BenchOptions(
                ./althing bench --sdk | --messages | --locks | --redis-failover | --transact
 
         Without arguments, it compares Althing with each system that it replaces, and writes one page with one chart.
+        There, --seconds is the length of a turn (default 90). docs/contribute/benchmarks.md lists the rows.
         The second form starts Althing and the other systems for each run, one after the other, and compares them.
         --api zookeeper compares Althing and ZooKeeper with the same client, that of ZooKeeper's protocol.
         --endpoints measures a running cluster.
         cost measures the rate and the memory of each feature with 10,000 and with a million items.
+        There, --seconds limits the filling (default 60), and --warm-up is 2 by default.
         kubernetes compares the Kubernetes API with kube-apiserver on etcd.
         --sdk measures the overhead of the Java SDK, and --messages the CPU time that a member needs for messages.
         --locks compares the speed of Redis' locks with others, and --redis-failover the effect of a failover.
@@ -128,7 +130,8 @@ record BenchOptions(
             String flag = arguments.get(i);
             String name = flag.replaceFirst("^--", "");
             if (!DEFAULTS.containsKey(name) || i + 1 == arguments.size()) {
-                throw new IllegalArgumentException(flag + " is unknown or needs a value");
+                throw new IllegalArgumentException(
+                        flag + (DEFAULTS.containsKey(name) ? " needs a value" : " is unknown"));
             }
             values.given.put(name, arguments.get(i + 1));
             // The report must not contain the name of its file.

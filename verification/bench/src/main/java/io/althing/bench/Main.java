@@ -88,7 +88,7 @@ public final class Main {
             return 0;
         } catch (IllegalArgumentException e) {
             System.err.println("althing bench: " + e.getMessage());
-            System.err.print(BenchOptions.USAGE);
+            System.err.println("Try './althing bench --help'.");
             return MISUSED;
         } catch (IOException e) {
             System.err.println("althing bench: " + e.getMessage());

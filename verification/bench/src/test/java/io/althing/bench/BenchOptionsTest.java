@@ -82,8 +82,8 @@ class BenchOptionsTest {
 
     @Test
     void wrongArgumentsAreNamed() {
-        assertThatThrownBy(() -> parse("--loud yes")).hasMessage("--loud is unknown or needs a value");
-        assertThatThrownBy(() -> parse("--seconds")).hasMessage("--seconds is unknown or needs a value");
+        assertThatThrownBy(() -> parse("--loud yes")).hasMessage("--loud is unknown");
+        assertThatThrownBy(() -> parse("--seconds")).hasMessage("--seconds needs a value");
         assertThatThrownBy(() -> parse("--members 9")).hasMessage("--members must be a number from 1 to 7, not 9");
         assertThatThrownBy(() -> parse("--workload dance"))
                 .hasMessageStartingWith("unknown workload dance; known workloads: put, get, ");

@@ -3,6 +3,7 @@ package io.althing.bench.client;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 /// The flags of a comparison that has its own word on the command line. All methods throw
 /// [IllegalArgumentException] for a wrong argument.
@@ -13,9 +14,15 @@ public final class NamedFlags {
     public NamedFlags(List<String> arguments, Map<String, String> defaults) {
         values = new HashMap<>(defaults);
         for (int i = 0; i < arguments.size(); i += 2) {
-            if (i + 1 == arguments.size() || values.put(arguments.get(i), arguments.get(i + 1)) == null) {
-                throw new IllegalArgumentException(arguments.get(i) + " is unknown or needs a value");
+            String flag = arguments.get(i);
+            if (!defaults.containsKey(flag)) {
+                throw new IllegalArgumentException(
+                        flag + " is unknown; the flags are " + String.join(", ", new TreeSet<>(defaults.keySet())));
             }
+            if (i + 1 == arguments.size()) {
+                throw new IllegalArgumentException(flag + " needs a value");
+            }
+            values.put(flag, arguments.get(i + 1));
         }
     }
 

@@ -76,7 +76,7 @@ final class OverviewPage {
                 "puts per second in the first " + plain(schedule.coldSeconds()) + " s",
                 our.cold().perSecond(),
                 their.cold().perSecond());
-        compare("puts per second in the first " + plain(schedule.seconds()) + " s", our.perSecond(), their.perSecond());
+        compare("puts per second in the first " + plain(schedule.earlySeconds()) + " s", our.perSecond(), their.perSecond());
         compare("puts per second, warm", our.warm().perSecond(), their.warm().perSecond());
         addMissing("Rest, restart and failover of Althing", althing);
         addMissing("Rest, restart and failover of etcd", etcd);

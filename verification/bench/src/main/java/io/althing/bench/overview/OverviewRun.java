@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 
 /// `./althing bench`: measures one row after the other. The page is written anew after each.
 public final class OverviewRun {
-    /// As many as fit into a quarter of an hour on two cores.
+    /// As many as fit into 20 minutes on two cores.
     private static final String DEFAULT_ROWS = "etcd,zookeeper,consul,redis,redis-unsynced,kafka,kubernetes";
 
-    private static final int FULL_SECONDS = 60;
+    private static final int FULL_SECONDS = 90;
 
     private interface InFolder<T> {
         T run(Path folder) throws IOException;
@@ -127,7 +127,7 @@ public final class OverviewRun {
 
     private Attempted<OperatingFigures> operation(ComparedSystem system) {
         say("etcd: measuring rest, restart and failover of " + system.name());
-        long keys = (long) (ComparedPairs.KEYS * Math.min(1, schedule.seconds() / FULL_SECONDS));
+        long keys = (long) (ComparedPairs.KEYS * Math.min(1, schedule.seconds() / 60));
         return Attempted.of(() -> inNewFolder(folder -> system.start(folder, OperatingFigures.MEMBERS)
                 .useOnce(cluster -> OperatingFigures.measure(cluster, schedule.coldSeconds(), keys))));
     }

@@ -15,9 +15,15 @@ public final class LoadMeter {
 
     /// The duration of a turn, and of its first and last part.
     public record Schedule(double seconds, double coldSeconds, double warmSeconds) {
-        /// With the proportions of a minute, of which 10 s are cold and 15 s warm.
+        /// The first 10 s are cold and the last 15 s warm; less in a turn that is shorter than a minute.
         public static Schedule of(double seconds) {
-            return new Schedule(seconds, seconds / 6, seconds / 4);
+            double minute = Math.min(60, seconds);
+            return new Schedule(seconds, minute / 6, minute / 4);
+        }
+
+        /// Returns the length of the first minute, or the time until the warm part if that is shorter.
+        public double earlySeconds() {
+            return Math.min(60, seconds - warmSeconds);
         }
 
         /// For servers that do not compile their code while they run.
@@ -58,7 +64,10 @@ public final class LoadMeter {
         try {
             long fromNanos = System.nanoTime();
             TurnFigures.Period cold = period(cluster, schedule.coldSeconds());
-            period(cluster, Math.max(0, schedule.seconds() - schedule.warmSeconds() - Timing.secondsSince(fromNanos)));
+            double warmFrom = schedule.seconds() - schedule.warmSeconds();
+            period(cluster, Math.max(0, schedule.earlySeconds() - Timing.secondsSince(fromNanos)));
+            double earlyPerSecond = successes / Timing.secondsSince(fromNanos);
+            period(cluster, Math.max(0, warmFrom - Timing.secondsSince(fromNanos)));
             TurnFigures.Period warm = period(cluster, schedule.warmSeconds());
             long failed = failures.get();
             if (failed > FAILURES_MAX * successes) {
@@ -70,7 +79,7 @@ public final class LoadMeter {
             return new TurnFigures(
                     cold,
                     warm,
-                    successes / Timing.secondsSince(fromNanos),
+                    earlyPerSecond,
                     cluster.usage().residentBytes(),
                     failed);
         } finally {

@@ -4,7 +4,7 @@ package io.althing.bench.turn;
 ///
 /// @param cold the first seconds after the cluster began to serve
 /// @param warm the last seconds
-/// @param perSecond during the whole turn
+/// @param perSecond during the first minute, as [LoadMeter.Schedule#earlySeconds] limits it
 /// @param residentBytes of all processes at the end
 /// @param failures requests that failed
 public record TurnFigures(Period cold, Period warm, double perSecond, long residentBytes, long failures) {
