@@ -16,6 +16,7 @@ import io.althing.feature.kubernetes.object.ObjectMemory;
 import io.althing.feature.kubernetes.service.storage.ObjectCodec;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.platform.read.ReadQueue;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -83,15 +84,53 @@ class MemoryLimitsTest {
                 .isTrue();
     }
 
+    private ObjectApi withHeap(long heapBytes) {
+        ReadQueue queue = solo.context.newRequestQueue("small-heap", 1, 10);
+        return new ObjectService(solo.service.objects, caller -> new ClientLink(solo.context, queue, caller), heapBytes)
+                .forUser(SoloApi.ADMIN);
+    }
+
+    @Test
+    void manyOwnersAndFinalizersCountAlsoWhenAnUpdateAddsThem() {
+        ObjectApi api = withHeap(1 << 20);
+        var metadata = ObjectJson.object();
+        var patch = ObjectJson.object();
+        patch.set("metadata", metadata);
+        for (int i = 0; i < 50; i++) {
+            metadata.withArray("ownerReferences")
+                    .addObject()
+                    .put("apiVersion", "x.io/v1")
+                    .put("kind", "Owner")
+                    .put("name", "n".repeat(200))
+                    .put("uid", "uid-" + i);
+        }
+        for (String name : List.of("a", "b")) {
+            api.create(MAPS, SoloApi.object(MAPS, name, "{}"), OPTIONS).join();
+        }
+        api.patch(MAPS, "default", "a", ObjectApi.PatchType.MERGE, patch, OPTIONS)
+                .join();
+        assertThat(failureOf(api.patch(MAPS, "default", "b", ObjectApi.PatchType.MERGE, patch, OPTIONS)))
+                .hasMessageContaining("exceeded quota: the owners and finalizers of this namespace");
+    }
+
+    @Test
+    void oneKindOfOneNamespaceLeavesTheLastObjectsToOthers() {
+        ObjectApi api = withHeap(130 * 5 * 1024);
+        for (int i = 0; i < 100; i++) {
+            api.create(MAPS, SoloApi.object(MAPS, "m" + i, "{}"), OPTIONS).join();
+        }
+        assertThat(failureOf(api.create(MAPS, SoloApi.object(MAPS, "more", "{}"), OPTIONS)))
+                .hasMessageContaining("exceeded quota");
+        var elsewhere = SoloApi.object(MAPS, "more", "{}");
+        elsewhere.withObject("metadata").put("namespace", "kube-system");
+        assertThat(api.create(MAPS, elsewhere, OPTIONS).join()).isNotNull();
+    }
+
     @Test
     void objectsOfOtherKindsCountAKibibyteEachAndTakeAFifthOfTheHeap() {
         solo.api.create(MAPS, SoloApi.object(MAPS, "a", "{}"), OPTIONS).join();
         int existing = solo.service.objects.read(ObjectTables.OBJECTS.all()::count);
-        long heapBytes = (existing + 1L) * 5 * 1024;
-        ReadQueue queue = solo.context.newRequestQueue("small-heap", 1, 10);
-        ObjectApi api = new ObjectService(
-                        solo.service.objects, caller -> new ClientLink(solo.context, queue, caller), heapBytes)
-                .forUser(SoloApi.ADMIN);
+        ObjectApi api = withHeap((existing + 1L) * 5 * 1024);
         api.create(MAPS, SoloApi.object(MAPS, "b", "{}"), OPTIONS).join();
         assertThat(failureOf(api.create(MAPS, SoloApi.object(MAPS, "c", "{}"), OPTIONS)))
                 .hasMessageContaining("exceeded quota")

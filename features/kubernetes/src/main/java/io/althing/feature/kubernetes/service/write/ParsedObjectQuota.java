@@ -1,6 +1,12 @@
 package io.althing.feature.kubernetes.service.write;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.filter.FilteringParserDelegate;
+import com.fasterxml.jackson.core.filter.JsonPointerBasedFilter;
+import com.fasterxml.jackson.core.filter.TokenFilter;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ObjectMemory;
 import io.althing.feature.kubernetes.service.storage.MemberObjects;
 import io.althing.feature.kubernetes.state.ObjectContent;
@@ -8,15 +14,19 @@ import io.althing.feature.kubernetes.state.ObjectScope;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.feature.kubernetes.state.StoredKey;
 import io.althing.store.data.Limit;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongBiFunction;
 
 /// Bounds the heap for the kinds in namespaces that are kept as trees: by the controllers at the
 /// leader, or for authorisation at each member. Objects that did not fit would stop each leader in
 /// turn. Any thread.
 ///
-/// The leader keeps the metadata of all other objects too, so their number has a limit.
+/// The leader keeps the metadata of all other objects too, so their number has a limit, and so have their owners
+/// and finalizers beyond the usual few.
 ///
 /// Nothing is stored for this. A member adds up what it admits, and measures the state again after
 /// a part of the limit, so the other members can each exceed the limit by that part.
@@ -40,12 +50,24 @@ final class ParsedObjectQuota {
             "roles." + RBAC,
             "rolebindings." + RBAC);
 
+    private static final TokenFilter METADATA = new JsonPointerBasedFilter("/metadata");
     private static final String ALL = "";
     private static final int ALL_PART_OF_HEAP = 3;
     private static final int METADATA_PART_OF_HEAP = 5;
 
     /// What the controllers need for an object of which they keep the metadata only, with a few owners.
     private static final int METADATA_BYTES = 1 << 10;
+
+    /// The part of these bytes for owners and finalizers.
+    private static final int USUAL_LINKS_BYTES = 600;
+
+    /// An owner's entry in the index of dependents.
+    private static final int OWNER_BYTES = 250;
+
+    private static final int LINKS_PART_OF_HEAP = 16;
+
+    /// The last quarter of all objects is for kinds of which a namespace has fewer than these.
+    private static final int FEW_OBJECTS = 100;
 
     private static final int UNMEASURED_PART = 16;
 
@@ -55,9 +77,19 @@ final class ParsedObjectQuota {
     private static final long REFUSAL_MILLIS = 1_000;
     private static final int NAMESPACES_MAX = 100_000;
 
-    private final long allBytesMax;
+    private final Pool trees;
+    private final Pool links;
     private final long objectsMax;
-    private final Map<String, Usage> byNamespace = new ConcurrentHashMap<>();
+
+    /// Memory for one purpose, of which a namespace may take half.
+    ///
+    /// @param content for errors
+    /// @param measure the bytes of a namespace, or of [#ALL]
+    private record Pool(
+            String content,
+            long bytesMax,
+            ToLongBiFunction<MemberObjects, String> measure,
+            Map<String, Usage> byNamespace) {}
 
     /// Guarded by itself.
     private static final class Usage {
@@ -67,7 +99,16 @@ final class ParsedObjectQuota {
     }
 
     ParsedObjectQuota(long heapBytes) {
-        this.allBytesMax = heapBytes / ALL_PART_OF_HEAP;
+        this.trees = new Pool(
+                "pods, workloads, Services, Leases and roles",
+                heapBytes / ALL_PART_OF_HEAP,
+                ParsedObjectQuota::measureTrees,
+                new ConcurrentHashMap<>());
+        this.links = new Pool(
+                "owners and finalizers",
+                heapBytes / LINKS_PART_OF_HEAP,
+                ParsedObjectQuota::measureLinks,
+                new ConcurrentHashMap<>());
         this.objectsMax = heapBytes / METADATA_PART_OF_HEAP / METADATA_BYTES;
     }
 
@@ -75,7 +116,7 @@ final class ParsedObjectQuota {
     void admit(MemberObjects objects, WriteTarget target, ObjectContent content) {
         StoredKey key = target.key();
         if (!KINDS.contains(key.resource())) {
-            admitMetadata(objects, target);
+            admitMetadata(objects, target, content);
             return;
         }
         long bytes = memoryOf(key, content);
@@ -91,31 +132,49 @@ final class ParsedObjectQuota {
                     "the object has too many values: it takes " + bytes
                             + " bytes of the members' memory, and the limit for its kind is " + OBJECT_BYTES_MAX);
         }
-        if (byNamespace.size() > NAMESPACES_MAX) {
-            byNamespace.clear();
-        }
-        add(objects, target, key.namespace(), allBytesMax / 2, growth);
-        add(objects, target, ALL, allBytesMax, growth);
+        add(objects, target, trees, growth);
     }
 
-    private void admitMetadata(MemberObjects objects, WriteTarget target) {
-        if (target.version() == null && objects.read(ObjectTables.OBJECTS.all()::count) >= objectsMax) {
+    private void admitMetadata(MemberObjects objects, WriteTarget target, ObjectContent content) {
+        if (target.version() == null && isFull(objects, target.key())) {
             throw ApiStatusException.forbidden(
                     target.type(),
                     target.key().name(),
                     "exceeded quota: the members have memory for " + objectsMax
                             + " objects: delete some, or give the members more heap");
         }
+        long growth = linksBytes(content)
+                - (target.version() == null ? 0 : linksBytes(target.version().content()));
+        if (growth > 0) {
+            add(objects, target, links, growth);
+        }
     }
 
-    private void add(MemberObjects objects, WriteTarget target, String namespace, long limit, long growth) {
+    private boolean isFull(MemberObjects objects, StoredKey key) {
+        int all = objects.read(ObjectTables.OBJECTS.all()::count);
+        var kind = new ObjectScope(key.group(), key.plural(), key.namespace(), null).in(ObjectTables.OBJECTS, null);
+        return all >= objectsMax || all >= objectsMax - objectsMax / 4 && objects.read(kind::count) >= FEW_OBJECTS;
+    }
+
+    private static void add(MemberObjects objects, WriteTarget target, Pool pool, long growth) {
+        if (pool.byNamespace.size() > NAMESPACES_MAX) {
+            pool.byNamespace.clear();
+        }
+        if (!target.key().namespace().equals(ALL)) {
+            add(objects, target, pool, target.key().namespace(), growth);
+        }
+        add(objects, target, pool, ALL, growth);
+    }
+
+    private static void add(MemberObjects objects, WriteTarget target, Pool pool, String namespace, long growth) {
+        long limit = namespace.equals(ALL) ? pool.bytesMax : pool.bytesMax / 2;
         long max = target.version() == null ? limit : limit + limit / UPDATES_PART;
-        Usage usage = byNamespace.computeIfAbsent(namespace, _ -> new Usage());
+        Usage usage = pool.byNamespace.computeIfAbsent(namespace, _ -> new Usage());
         synchronized (usage) {
             boolean seemsFull = usage.measured + usage.added + growth > max;
             if (usage.added > limit / UNMEASURED_PART
                     || seemsFull && Math.abs(target.nowMillis() - usage.measuredMillis) >= REFUSAL_MILLIS) {
-                usage.measured = measure(objects, namespace);
+                usage.measured = pool.measure.applyAsLong(objects, namespace);
                 usage.measuredMillis = target.nowMillis();
                 usage.added = 0;
             }
@@ -123,7 +182,7 @@ final class ParsedObjectQuota {
                 throw ApiStatusException.forbidden(
                         target.type(),
                         target.key().name(),
-                        "exceeded quota: the pods, workloads, Services, Leases and roles of "
+                        "exceeded quota: the " + pool.content + " of "
                                 + (namespace.equals(ALL) ? "all namespaces" : "this namespace") + " take the "
                                 + (limit >> 20)
                                 + " MiB of memory that they may: delete some, or give the members more heap");
@@ -132,7 +191,36 @@ final class ParsedObjectQuota {
         }
     }
 
-    private static long measure(MemberObjects objects, String namespace) {
+    private static long measureLinks(MemberObjects objects, String namespace) {
+        return objects.read(keys -> ObjectTables.OBJECTS
+                .all()
+                .scan(keys)
+                .filter(row -> !KINDS.contains(row.key().resource())
+                        && (namespace.equals(ALL) || namespace.equals(row.key().namespace())))
+                .mapToLong(row -> linksBytes(row.value().content()))
+                .sum());
+    }
+
+    /// Returns what the owners and finalizers of an object take beyond the usual.
+    private static long linksBytes(ObjectContent content) {
+        try (JsonParser parser = ObjectJson.MAPPER.createParser(content.json().array())) {
+            var filtered = new FilteringParserDelegate(parser, METADATA, TokenFilter.Inclusion.ONLY_INCLUDE_ALL, false);
+            if (!(ObjectJson.MAPPER.readTree(filtered) instanceof JsonNode metadata)) {
+                return 0;
+            }
+            JsonNode owners = metadata.path("ownerReferences");
+            long bytes = (long) owners.toString().length()
+                    + metadata.path("finalizers").toString().length();
+            for (JsonNode owner : owners) {
+                bytes += OWNER_BYTES + owner.path("uid").asText().length();
+            }
+            return Math.max(0, bytes - USUAL_LINKS_BYTES);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static long measureTrees(MemberObjects objects, String namespace) {
         return objects.read(keys -> KINDS.stream()
                 .map(kind -> kind.split("\\.", 2))
                 .map(kind -> new ObjectScope(
