@@ -310,6 +310,7 @@ public final class PendingKeyspace {
         boolean hadRepeats = hasRepeats;
         boolean hadDeletes = hasDeletes;
         return () -> {
+            unchanged = null;
             keys.restore(savedKeys);
             current = new ArrayList<>(savedChanges.subList(0, savedCount));
             liveBytes = savedBytes;
