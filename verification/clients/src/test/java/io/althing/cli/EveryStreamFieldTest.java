@@ -147,6 +147,8 @@ class EveryStreamFieldTest {
 
         List<Object> found = trace(MessagingGrpc.getConsumeMethod())
                 .notInSdk("the SDK sends it with the acknowledgement", "messages.handle")
+                .unset("MessageFlowTest covers them", "confirmed_withdrawals", "has_one_attempt")
+                .notInSdk("they steer the credit", "confirmed_withdrawals", "has_one_attempt")
                 .receive(sdk -> first(next ->
                         sdk.topic("mails").subscribe(options, each -> next.accept(EveryFieldTest.fields(each)))));
 

@@ -2,6 +2,8 @@ package io.althing.cli;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import io.althing.api.v1.ConsumeRequest;
+import io.althing.api.v1.ConsumeResponse;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
@@ -72,7 +74,18 @@ final class GrpcProxy extends MessageProxy {
         if (method.getType().serverSendsOneMessage()) {
             call.close(Status.OK, new Metadata());
         }
-        return new ServerCall.Listener<>() {};
+        return new ServerCall.Listener<>() {
+            @Override
+            public void onMessage(Empty request) {
+                // A consumer that is closed waits for this.
+                Object parsed = method.parseRequest(request.toByteString().newInput());
+                if (parsed instanceof ConsumeRequest consume && consume.getMoreMessages() < 0) {
+                    var confirmation = ConsumeResponse.newBuilder().setConfirmedWithdrawals(1);
+                    call.sendMessage(
+                            ANY.parse(confirmation.build().toByteString().newInput()));
+                }
+            }
+        };
     }
 
     private ServerCall.Listener<Empty> forward(ServerCall<Empty, Empty> call, Metadata headers, boolean isTraced) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.client.error.InvalidRequestException;
 import io.althing.client.messaging.ConsumerOptions;
+import io.althing.client.messaging.GroupSettings;
 import io.althing.client.messaging.MessageConsumer;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.ReceivedMessage;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 class MessageFlowTest {
     private static final Duration LONG = Duration.ofSeconds(50);
     private static final String GROUP = "mail";
+    private static final int THOUSANDS = 5;
 
     private final CountDownLatch isHanging = new CountDownLatch(1);
     private final CountDownLatch isOver = new CountDownLatch(1);
@@ -92,6 +95,56 @@ class MessageFlowTest {
         isOver.countDown();
         closing.join();
         assertOthersGetTheRestAsAFirstAttempt(topic);
+    }
+
+    /// Returns how many messages the consumer has handled when it is closed, with thousands still to come.
+    private static int closeInTheMiddle(Althing client, Topic topic, String group) throws InterruptedException {
+        client.messagingAdmin().create(TopicSettings.of(topic.name())).await();
+        for (int i = 0; i < THOUSANDS; i++) {
+            topic.publish(Collections.nCopies(1_000, NewMessage.of("")).toArray(NewMessage[]::new))
+                    .await();
+        }
+        var handled = new AtomicInteger();
+        var some = new CountDownLatch(1_000);
+        try (var _ = topic.subscribe(ConsumerOptions.of(group), _ -> {
+            handled.incrementAndGet();
+            some.countDown();
+        })) {
+            some.await();
+        }
+        return handled.get();
+    }
+
+    @Test
+    void messagesInTransitLoseNoAttemptWhenAConsumerIsClosed(Althing client) throws InterruptedException {
+        Topic topic = client.topic("in-transit");
+        for (int seen = closeInTheMiddle(client, topic, GROUP); seen < THOUSANDS * 1_000; ) {
+            List<ReceivedMessage> taken = topic.take(GROUP, 1_000, LONG).await();
+            assertThat(taken).isNotEmpty().extracting(ReceivedMessage::attempt).containsOnly(1);
+            seen += taken.size();
+        }
+    }
+
+    @Test
+    void aGroupWithOneAttemptPrefetchesNothing(Althing client) throws InterruptedException {
+        client.messagingAdmin().create(GroupSettings.of("once").maxAttempts(1)).await();
+        client.messagingAdmin().create(TopicSettings.of("single")).await();
+        Topic topic = client.topic("single");
+        topic.publish(IntStream.range(0, 50)
+                        .mapToObj(i -> NewMessage.of("" + i))
+                        .toArray(NewMessage[]::new))
+                .await();
+        var handled = new AtomicInteger();
+        try (var _ = topic.subscribe(ConsumerOptions.of("once").concurrency(1), _ -> {
+            if (handled.incrementAndGet() == 40) {
+                isHanging.countDown();
+                isOver.await();
+            }
+        })) {
+            isHanging.await();
+            assertThat(state(client, topic).waiting()).isEqualTo(10);
+            isOver.countDown();
+        }
     }
 
     @Test

@@ -100,6 +100,7 @@ public final class AtomicChanges {
     /// and with [io.althing.client.error.UnknownOutcomeException] if a member failed before it responded.
     public Answer<Long> commit() {
         Grant grant = released;
+        request.getMessagesList().forEach(each -> topics.flush(each.getTopic()));
         return rpc.ask(MessagingGrpc.getCommitMethod(), request.build(), RetryMode.WRITE, response -> {
             if (grant != null) {
                 grant.releasedInCommit();

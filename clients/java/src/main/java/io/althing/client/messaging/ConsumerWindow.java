@@ -84,15 +84,15 @@ final class ConsumerWindow<M> {
 
     /// A handler has returned.
     ///
-    /// @param isFirstAttempt other messages earn no credit: one of them may have ended the last consumer, and all
-    ///     that are prefetched with it would lose an attempt again
-    void finished(long durationNanos, boolean isFirstAttempt) {
+    /// @param earnsCredit false for a repeated message: it may have ended the last consumer, and all that are
+    ///     prefetched with it would lose an attempt again. Also false if the group has no second attempt
+    void finished(long durationNanos, boolean earnsCredit) {
         running--;
         meanNanos = Double.isNaN(meanNanos) ? durationNanos : meanNanos + WEIGHT * (durationNanos - meanNanos);
         double wanted = Math.min(PREFETCH_MAX, waitNanosMax / 10.0 * concurrency / Math.max(1, meanNanos));
         if (prefetch > wanted) {
             prefetch--;
-        } else if (prefetch + 1 <= wanted && isFirstAttempt) {
+        } else if (prefetch + 1 <= wanted && earnsCredit) {
             prefetch++;
         }
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class MessageConsumer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MessageConsumer.class.getName());
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /// The cluster refuses a longer time.
     private static final Duration EXPIRY_MAX = Duration.ofDays(1);
@@ -159,7 +160,7 @@ public final class MessageConsumer implements AutoCloseable {
         } finally {
             Settlement.Outcome result = outcome;
             end(message, () -> {
-                window.finished(System.nanoTime() - queuedNanos, message.attempt() <= 1);
+                window.finished(System.nanoTime() - queuedNanos, message.attempt() <= 1 && !stream.hasOneAttempt());
                 stream.settle(message, delivered.connection(), result, startNanos);
             });
         }
@@ -187,7 +188,8 @@ public final class MessageConsumer implements AutoCloseable {
     }
 
     /// Accepts no further messages, gives back those that no handler has begun, and waits up to 30 s for those that
-    /// are being processed. The cluster delivers what is left to other consumers.
+    /// are being processed, and up to 6 s for those in transit. The cluster delivers what is left to other
+    /// consumers.
     @Override
     public void close() {
         boolean isInterrupted = false;
@@ -205,6 +207,14 @@ public final class MessageConsumer implements AutoCloseable {
             }
         } finally {
             lock.unlock();
+        }
+        try {
+            // First the messages in transit arrive and are given back, and then the member learns of that.
+            for (int round = 0; round < 2 && !isInterrupted; round++) {
+                stream.drain(DRAIN_NANOS);
+            }
+        } catch (InterruptedException e) {
+            isInterrupted = true;
         }
         stream.close();
         onClose.accept(this);

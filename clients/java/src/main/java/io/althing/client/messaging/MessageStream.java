@@ -11,6 +11,7 @@ import io.althing.client.rpc.Rpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
@@ -39,6 +40,12 @@ final class MessageStream implements AutoCloseable {
     private long bytes;
     private UnsentChanges unsent = new UnsentChanges();
     private boolean isFlushScheduled;
+
+    /// Withdrawals of credit that the member has not confirmed.
+    private int unconfirmed;
+
+    private final Condition confirmed = lock.newCondition();
+    private volatile boolean hasOneAttempt;
     private boolean isClosed;
 
     /// Grows when a connection ends: handles are those of one connection.
@@ -114,12 +121,32 @@ final class MessageStream implements AutoCloseable {
         }
     }
 
+    /// Whether the group delivers no message again, as far as the last messages have told.
+    boolean hasOneAttempt() {
+        return hasOneAttempt;
+    }
+
+    /// Withdraws the credit, and waits until the member has all settlements and the receiver all messages in transit.
+    /// Returns earlier if the connection ends, or after this time.
+    void drain(long nanos) throws InterruptedException {
+        lock.lock();
+        try {
+            withdrawCredit();
+            for (long remainingNanos = nanos; unconfirmed > 0 && remainingNanos > 0; ) {
+                remainingNanos = confirmed.awaitNanos(remainingNanos);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Tells the cluster to send no more messages. Those in transit still arrive.
     void withdrawCredit() {
         lock.lock();
         try {
             flush();
-            if (isConnected && messages > 0) {
+            if (isConnected) {
+                unconfirmed++;
                 stream.send(ConsumeRequest.newBuilder().setMoreMessages(-1).build());
             }
             addCredit(-messages, 0);
@@ -238,10 +265,17 @@ final class MessageStream implements AutoCloseable {
             try {
                 // They may have been in transit when their credit was withdrawn.
                 addCredit(-Math.min(messages, received.size()), -sizeBytes);
+                if (response.getConfirmedWithdrawals() > 0) {
+                    unconfirmed -= response.getConfirmedWithdrawals();
+                    confirmed.signalAll();
+                }
             } finally {
                 lock.unlock();
             }
-            receiver.accept(received);
+            if (!received.isEmpty()) {
+                hasOneAttempt = response.getHasOneAttempt();
+                receiver.accept(received);
+            }
         }
 
         private long lagMillis(ReceivedMessage message) {
@@ -281,6 +315,8 @@ final class MessageStream implements AutoCloseable {
             try {
                 isConnected = false;
                 connection++;
+                unconfirmed = 0;
+                confirmed.signalAll();
             } finally {
                 lock.unlock();
             }

@@ -82,7 +82,7 @@ public final class Topic {
     /// Sends a request that no other call shares.
     private <T> Answer<T> send(PublishRequest.Builder builder, Function<PublishResponse, T> result) {
         PublishRequest request = builder.build();
-        topics.batches().flush(name);
+        topics.flush(name);
         return rpc().ask(MessagingGrpc.getPublishMethod(), request, RetryMode.DEDUPLICATED, response -> {
             rpc().meter().sent(name, request.getMessagesCount());
             return result.apply(response);

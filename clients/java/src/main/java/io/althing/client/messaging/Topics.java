@@ -66,6 +66,11 @@ public final class Topics implements AutoCloseable {
         return offsets;
     }
 
+    /// Sends the calls of `publish` that wait for others, so that a request of another kind does not pass them.
+    public void flush(String topic) {
+        batches.flush(topic);
+    }
+
     public Topic topic(String name) {
         return new Topic(this, name);
     }

@@ -7,6 +7,7 @@ import io.althing.feature.messaging.service.ConsumerLease;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
+import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.node.Outcome;
 import io.althing.node.WriteSource;
@@ -19,6 +20,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -62,6 +64,9 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private @Nullable ConsumeRequest first;
     private @Nullable SettlementBatch unsettled;
     private int settlementsUnderWay;
+    /// Those that are not confirmed yet.
+    private int withdrawals;
+
     private long messages;
     private long bytes;
     private boolean isTaking;
@@ -102,6 +107,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     /// Returns what ends the request that waits for messages.
     private synchronized CompletableFuture<Void> withdrawCredit() {
         messages = 0;
+        withdrawals++;
         return abandoned;
     }
 
@@ -185,6 +191,13 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             return;
         }
         unsent.resize(0);
+        if (withdrawals > 0) {
+            int confirmed = withdrawals;
+            withdrawals = 0;
+            out.onNext(ConsumeResponse.newBuilder()
+                    .setConfirmedWithdrawals(confirmed)
+                    .build());
+        }
         if (messages <= 0 || bytes <= 0) {
             return;
         }
@@ -236,8 +249,11 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
                 bytes -= each.message().message().body().length();
             }
             isIdle = false;
+            ConsumerGroup group = access.readNow(reader -> Optional.ofNullable(reader.group(subscription.getGroup())))
+                    .orElse(null);
             var response = ConsumeResponse.newBuilder()
                     .addAllMessages(MessagingMessages.wire(delivery))
+                    .setHasOneAttempt(group != null && group.maxAttempts() == 1)
                     .build();
             unsent.resize(response.getSerializedSize());
             out.onNext(response);
