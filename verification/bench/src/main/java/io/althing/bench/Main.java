@@ -64,6 +64,10 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
+        // A signal to this process alone would leave the servers running.
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
         System.exit(run(List.of(arguments)));
     }
 

@@ -2,7 +2,9 @@ package io.althing.bench.message;
 
 import io.althing.bench.system.BenchCluster;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /// Sends messages to one topic of a system with the client that its makers recommend, and receives them.
@@ -28,4 +30,11 @@ interface MessageClient extends AutoCloseable {
 
     @Override
     void close();
+
+    /// Returns a time followed by random bytes, so that no system gains by compression.
+    static byte[] body(int bytes, long nanos) {
+        byte[] body = new byte[bytes];
+        ThreadLocalRandom.current().nextBytes(body);
+        return ByteBuffer.wrap(body).putLong(nanos).array();
+    }
 }

@@ -47,7 +47,7 @@ final class MessageLoad {
 
     private CompletionStage<?> send(long nanos) {
         sent.incrementAndGet();
-        return client.send(ByteBuffer.allocate(bytes).putLong(nanos).array()).whenComplete((_, cause) -> {
+        return client.send(MessageClient.body(bytes, nanos)).whenComplete((_, cause) -> {
             if (cause == null) {
                 acknowledged.incrementAndGet();
             } else {

@@ -4,7 +4,6 @@ import io.althing.bench.system.BenchCluster;
 import io.althing.bench.turn.LoadMeter;
 import io.althing.bench.turn.TurnFigures;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /// Each producer sends its next message when the last one is acknowledged. A message counts when the consumer has it.
 public final class MessageTurn {
@@ -26,13 +25,12 @@ public final class MessageTurn {
     private static void produce(MessageClient client, LoadMeter meter) {
         if (!meter.isOver()) {
             // Another thread, as a client may complete a request at once, and must not wait in its own one.
-            client.send(ByteBuffer.allocate(BYTES).putLong(System.nanoTime()).array())
-                    .whenCompleteAsync((_, cause) -> {
-                        if (cause != null) {
-                            meter.failed(cause.toString());
-                        }
-                        produce(client, meter);
-                    });
+            client.send(MessageClient.body(BYTES, System.nanoTime())).whenCompleteAsync((_, cause) -> {
+                if (cause != null) {
+                    meter.failed(cause.toString());
+                }
+                produce(client, meter);
+            });
         }
     }
 }

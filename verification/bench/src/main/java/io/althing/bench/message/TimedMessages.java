@@ -34,7 +34,7 @@ final class TimedMessages implements AutoCloseable {
             while (System.nanoTime() - dueNanos < 0) {
                 LockSupport.parkNanos(dueNanos - System.nanoTime());
             }
-            byte[] body = ByteBuffer.allocate(bytes).putLong(dueNanos).array();
+            byte[] body = MessageClient.body(bytes, dueNanos);
             last = CompletableFuture.allOf(
                     last, topic.publish(NewMessage.of(body)).future());
         }

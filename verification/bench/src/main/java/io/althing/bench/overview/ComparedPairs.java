@@ -44,8 +44,8 @@ final class ComparedPairs {
 
     private static final int CONSUL_CONNECTIONS = 63;
     private static final String REPLICATED = "synced by two of three servers";
-    private static final String MESSAGES = MessageTurn.PRODUCERS
-            + " producers send messages of 1 KiB to one consumer, with the system's own client."
+    private static final String MESSAGES = "One client of the system keeps " + MessageTurn.PRODUCERS
+            + " messages of 1 KiB in flight, to one consumer."
             + " The latency is from sending to receipt.";
 
     private final Path program;

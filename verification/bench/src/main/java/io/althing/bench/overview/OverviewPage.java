@@ -31,6 +31,8 @@ final class OverviewPage {
             - **Warm** is the last %5$s s of a turn of %6$s s. Consul, Redis and kube-apiserver do not compile code
               while they run, so their warm part is the second %4$s s.
             - CPU time and resident memory are the sums of all processes of a system. The memory is that at the end.
+              Kafka and ZooKeeper have their default heap of 1 GB, and Althing the JVM's default.
+            - With few cores, JVMs may still be compiling at the end of a turn.
             """;
     private static final String NOT_STARTED = """
             - Nacos, Apollo and Seata: the benchmark cannot start their servers.
@@ -76,7 +78,10 @@ final class OverviewPage {
                 "puts per second in the first " + plain(schedule.coldSeconds()) + " s",
                 our.cold().perSecond(),
                 their.cold().perSecond());
-        compare("puts per second in the first " + plain(schedule.earlySeconds()) + " s", our.perSecond(), their.perSecond());
+        compare(
+                "puts per second in the first " + plain(schedule.earlySeconds()) + " s",
+                our.perSecond(),
+                their.perSecond());
         compare("puts per second, warm", our.warm().perSecond(), their.warm().perSecond());
         addMissing("Rest, restart and failover of Althing", althing);
         addMissing("Rest, restart and failover of etcd", etcd);

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 /// `./althing bench`: measures one row after the other. The page is written anew after each.
 public final class OverviewRun {
     /// As many as fit into 20 minutes on two cores.
-    private static final String DEFAULT_ROWS = "etcd,zookeeper,consul,redis,redis-unsynced,kafka,kubernetes";
+    private static final String DEFAULT_ROWS =
+            "etcd,zookeeper,consul,redis,redis-unsynced,kafka,kafka-unsynced,kubernetes";
 
     private static final int FULL_SECONDS = 90;
 

@@ -257,7 +257,7 @@ final class FeatureItems implements AutoCloseable {
                         .future());
         return new GrowingFeature(
                 number -> sdk.topic(ROUND + rounds)
-                        .publish(message.apply(number))
+                        .publishTo(0, List.of(message.apply(number)))
                         .future()
                         .thenApply(_ -> renewal),
                 BATCH,

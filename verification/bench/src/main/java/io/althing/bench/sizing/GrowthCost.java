@@ -60,6 +60,7 @@ public final class GrowthCost {
         var options = new ArrayList<>(List.of("-Xmx4g", "-XX:TieredStopAtLevel=1"));
         options.addAll(jvmOptions);
         var althing = new AlthingSystem(program, SystemApi.ALTHING, options);
+        out.accept("Options of the member's JVM: `" + String.join(" ", options) + "`\n");
         out.accept("| feature | items | added per second | heap, MiB | counted, MiB | resident, MiB |");
         out.accept("|---|--:|--:|--:|--:|--:|");
         for (String name : features) {

@@ -76,12 +76,7 @@ public final class LoadMeter {
             if (warm.perSecond() == 0) {
                 throw new IOException("no request succeeded at the end of the turn");
             }
-            return new TurnFigures(
-                    cold,
-                    warm,
-                    earlyPerSecond,
-                    cluster.usage().residentBytes(),
-                    failed);
+            return new TurnFigures(cold, warm, earlyPerSecond, cluster.usage().residentBytes(), failed);
         } finally {
             isOver = true;
         }
