@@ -6,17 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.testkit.process.Polling;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.redisson.Redisson;
+import org.redisson.RedissonLockEntry;
 import org.redisson.api.RLock;
 import org.redisson.api.RateType;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
+import org.redisson.pubsub.LockPubSub;
 
 /// The part of [KilledLeaderTest] for Redisson: one client holds each kind of object, and another
 /// one waits for it.
@@ -72,6 +76,7 @@ final class RedissonObjects {
         one.getAtomicLong("long").addAndGet(41);
         await(one.getLock("watched").lockAsync(HOLDER));
         CompletionStage<Void> waiting = other.getLock("watched").lockAsync(WAITER);
+        awaitParkedWaiter();
         return () -> {
             assertThat(patiently(one.getAtomicLong("long")::get)).isEqualTo(41);
             assertThat(patiently(other.getAtomicLong("long")::get)).isEqualTo(41);
@@ -86,6 +91,22 @@ final class RedissonObjects {
             await(one.getLock("watched").unlockAsync(HOLDER));
             return await(waiting);
         };
+    }
+
+    /// Redisson fails a waiter whose `SUBSCRIBE` is lost with the leader, so the kill must come after
+    /// it. No public call tells that a waiter is parked: it then is a listener of the lock's entry.
+    private void awaitParkedWaiter() throws Exception {
+        LockPubSub subscriptions = ((Redisson) other)
+                .getCommandExecutor()
+                .getConnectionManager()
+                .getSubscribeService()
+                .getLockPubSub();
+        String name = other.getId() + ":watched";
+        String channel = "redisson_lock__channel:{watched}";
+        RedissonLockEntry entry = await(subscriptions.subscribe(name, channel));
+        Collection<?> waiters = FieldSupport.extraction().fieldValue("listeners", Collection.class, entry);
+        Polling.await("the waiter is parked", LIMIT, () -> !waiters.isEmpty());
+        subscriptions.unsubscribe(entry, name, channel);
     }
 
     private void handOverLocks() throws Exception {
