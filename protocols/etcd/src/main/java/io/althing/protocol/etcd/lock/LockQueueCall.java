@@ -196,9 +196,11 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
         }
     }
 
+    /// A revocation deletes the key too, and the deletion can arrive here before [#revoke] responds.
     @Override
     public void onKeyDeleted() {
-        call.onError(EtcdErrors.sessionExpired());
+        Failure failure = permission().check(member.store().authorizer(), caller);
+        call.onError(failure == null ? EtcdErrors.sessionExpired() : GrpcErrors.revoked(failure));
     }
 
     /// Leaves the queue, because the client cancelled the call.
