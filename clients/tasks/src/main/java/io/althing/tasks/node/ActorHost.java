@@ -8,8 +8,10 @@ import io.althing.tasks.wire.Note;
 import io.althing.tasks.wire.RecordCodec;
 import io.althing.tasks.wire.Threads;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,10 @@ final class ActorHost {
     private final ControlStore store;
     private final ExecutorService background;
     private final Map<String, Hosted> hosted = new HashMap<>();
+    /// A caller can learn of an incarnation before its node does. Its request then waits here.
+    private final Set<Note.Restart> restarts = new HashSet<>();
+
+    private long revision = -1;
 
     ActorHost(Endpoint endpoint, String node, WorkerPool pool, ControlStore store, ExecutorService background) {
         this.endpoint = endpoint;
@@ -43,10 +49,8 @@ final class ActorHost {
         this.store = store;
         this.background = background;
         endpoint.on(Note.Restart.class, (from, restart) -> {
-            Hosted one = hosted.get(restart.actor());
-            if (one != null && one.actor.incarnation() == restart.incarnation()) {
-                stop(one, "");
-            }
+            restarts.add(restart);
+            applyRestarts();
             from.reply().accept(new Note.Done());
         });
         endpoint.on(
@@ -81,6 +85,18 @@ final class ActorHost {
                 untilStored(() -> claim(one, job, store.creation(id)));
             }
         }));
+        revision = view.revision();
+        applyRestarts();
+    }
+
+    private void applyRestarts() {
+        for (Note.Restart restart : restarts) {
+            Hosted one = hosted.get(restart.actor());
+            if (one != null && one.actor.incarnation() == restart.incarnation()) {
+                stop(one, "");
+            }
+        }
+        restarts.removeIf(restart -> restart.revision() <= revision);
     }
 
     private void claim(Hosted one, ControlView.Job job, byte[] bytes) {

@@ -154,7 +154,7 @@ final class Actors implements ParallelActorContext {
                 synchronized (core.endpoint) {
                     core.calls.channel(handle.id).killed(actor.incarnation());
                 }
-                if (core.ask(node.address(), new Note.Restart(handle.id, actor.incarnation()))
+                if (core.ask(node.address(), new Note.Restart(handle.id, actor.incarnation(), view.revision()))
                         instanceof Note.Refused refused) {
                     synchronized (core.endpoint) {
                         core.calls.channel(handle.id).survived();

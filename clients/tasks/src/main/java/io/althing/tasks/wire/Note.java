@@ -61,7 +61,8 @@ public sealed interface Note {
     /// Returns a lease or withdraws its request. A worker that is not `reusable` is stopped.
     record EndLease(long lease, boolean reusable) implements Note {}
 
-    record Restart(String actor, long incarnation) implements Note {}
+    /// Kills an incarnation, which the caller has seen at this revision of the control state.
+    record Restart(String actor, long incarnation, long revision) implements Note {}
 
     // About objects in a node's files.
     record Reserve(String owner, long sizeBytes) implements Note {}
