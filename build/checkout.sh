@@ -102,6 +102,14 @@ build_program() {
     touch -r "$root/target/build.started" "$built_stamp"
 }
 
+# The same arguments as package_if_changed, for a tool that starts members. Its build rewrites a jar of the program, and
+# members ignore an ahead-of-time cache that is older than that: so the cache comes last.
+package_with_program() {
+    build_program
+    package_if_changed "$@"
+    ensure_built
+}
+
 build_demo() {
     build_program
     package_if_changed 'the demo' "$demo_jar" examples/demo api clients/java clients/cli
@@ -178,8 +186,7 @@ run_tests() {
 
 bench() {
     find_jdk
-    ensure_built
-    package_if_changed 'the benchmark' "$bench_jar" verification/bench verification/testkit clients/java
+    package_with_program 'the benchmark' "$bench_jar" verification/bench verification/testkit clients/java
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:InlineSmallCode=500 -Dio.netty.leakDetection.level=disabled -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" "-Dalthing.sources=$root" -jar "$bench_jar" "$@"
 }
 
@@ -191,8 +198,7 @@ sim() {
 
 chaos() {
     find_jdk
-    ensure_built
-    package_if_changed 'the chaos driver' "$chaos_jar" verification/chaos api core platform features clients/java verification/simulation verification/testkit
+    package_with_program 'the chaos driver' "$chaos_jar" verification/chaos api core platform features clients/java verification/simulation verification/testkit
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" -jar "$chaos_jar" "$@"
 }
 
@@ -257,8 +263,7 @@ find_databases() {
 transfer_example() {
     find_jdk
     find_databases
-    ensure_built
-    package_if_changed 'the example' "$transfer_jar" examples/transfer api clients/java verification/testkit verification/chaos
+    package_with_program 'the example' "$transfer_jar" examples/transfer api clients/java verification/testkit verification/chaos
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx512m -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" -jar "$transfer_jar" "$@"
 }
 
