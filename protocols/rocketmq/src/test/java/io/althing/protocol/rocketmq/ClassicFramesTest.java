@@ -25,11 +25,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +39,10 @@ import org.junit.jupiter.api.Test;
 /// Frames that real clients do not send on demand. What a client makes a member keep is limited, or
 /// counts for its connection.
 class ClassicFramesTest {
+    private static final Duration LONG = Duration.ofSeconds(50);
+
+    private final Map<String, String> pull = new TreeMap<>(
+            Map.of("consumerGroup", "mail", "topic", "orders", "queueId", "0", "queueOffset", "0", "maxMsgNums", "1"));
     private final AtomicLong held = new AtomicLong();
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Socket socket = new Socket();
@@ -75,9 +81,14 @@ class ClassicFramesTest {
         fixture.close();
     }
 
-    private RemotingFrame ask(RemotingRequest type, Map<String, String> fields, Bytes body) throws IOException {
+    private void send(RemotingRequest type, Map<String, String> fields, Bytes body) throws IOException {
         var frame = new RemotingFrame(type.code, language, 0, 1, 0, "", new TreeMap<>(fields), body, false);
         socket.getOutputStream().write(ByteBufUtil.getBytes(RemotingCodec.encode(frame)));
+    }
+
+    private RemotingFrame ask(RemotingRequest type, Map<String, String> fields, Bytes body) throws IOException {
+        send(type, fields, body);
+        RemotingFrame frame;
         var in = new DataInputStream(socket.getInputStream());
         var decoder = new EmbeddedChannel(new RemotingCodec());
         do {
@@ -110,8 +121,6 @@ class ClassicFramesTest {
 
     @Test
     void aClientThatDoesNotCheckTagsGetsNoMessagesBeforeItsHeartbeat() throws IOException {
-        var pull = Map.of(
-                "consumerGroup", "mail", "topic", "orders", "queueId", "0", "queueOffset", "0", "maxMsgNums", "1");
         int refused = RemotingResult.NO_SUBSCRIPTION.code;
         assertThat(ask(RemotingRequest.PULL, pull, Bytes.EMPTY).code()).isNotEqualTo(refused);
 
@@ -130,5 +139,32 @@ class ClassicFramesTest {
         }
         var reply = ask(RemotingRequest.SEND_BATCH, Map.of("b", "orders"), Bytes.wrap(ByteBufUtil.getBytes(batch)));
         assertThat(reply.remark()).contains("send several smaller ones");
+    }
+
+    @Test
+    void aPullIsRefusedWhileResponsesHaveNoMemory() throws IOException {
+        var sent = ask(RemotingRequest.SEND, Map.of("topic", "orders", "queueId", "0"), Bytes.wrap(new byte[10_000]));
+        assertThat(sent.code()).as(sent.remark()).isZero();
+        try (var others = fixture.context.responseBudget().open()) {
+            others.resize(Long.MAX_VALUE / 2);
+            assertThat(ask(RemotingRequest.PULL, pull, Bytes.EMPTY).code()).isEqualTo(RemotingResult.BUSY.code);
+        }
+        assertThat(ask(RemotingRequest.PULL, pull, Bytes.EMPTY).body().length()).isGreaterThan(10_000);
+        await("the memory is free", () -> fixture.member.metrics().answerBytes.get() == 0);
+    }
+
+    @Test
+    void aWaitingPullCountsWithItsFilter() throws IOException {
+        heartbeat("c", "t".repeat(4_000));
+        long before = held.get();
+        pull.putAll(Map.of("sysFlag", "2", "suspendTimeoutMillis", "60000"));
+        send(RemotingRequest.PULL, pull, Bytes.EMPTY);
+        await("the filter counts", () -> held.get() > before + 4_000);
+    }
+
+    private static void await(String what, BooleanSupplier condition) {
+        for (long deadline = System.nanoTime() + LONG.toNanos(); !condition.getAsBoolean(); Thread.yield()) {
+            assertThat(System.nanoTime() - deadline).as(what).isNegative();
+        }
     }
 }

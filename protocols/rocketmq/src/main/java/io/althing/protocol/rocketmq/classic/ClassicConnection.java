@@ -6,12 +6,14 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.node.WriteSource;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.TcpEndpoint;
+import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.rocketmq.remoting.RemotingCodec;
 import io.althing.protocol.rocketmq.remoting.RemotingFrame;
 import io.althing.protocol.rocketmq.remoting.RemotingReply;
 import io.althing.protocol.rocketmq.remoting.RemotingRequest;
 import io.althing.protocol.rocketmq.remoting.RemotingResult;
+import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.netty.channel.Channel;
@@ -135,14 +137,29 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
             return;
         }
         long startNanos = System.nanoTime();
+        ResponseBudget.Reservation memory = broker.context.responseBudget().open();
         WriteSource.run(
                 this,
                 () -> begin(request)
+                        .thenApply(reply -> reserved(reply, memory))
                         .exceptionally(RemotingResult::replyTo)
-                        .thenAcceptAsync(reply -> respond(request, heldBytes, reply), channel.eventLoop()));
+                        .thenAcceptAsync(reply -> respond(request, heldBytes, reply), channel.eventLoop())
+                        .whenComplete((_, _) -> memory.close()));
         if (System.nanoTime() - startNanos > TURN_NANOS) {
             // A virtual thread keeps its processor until it waits, and all others share a few.
             LockSupport.parkNanos(1);
+        }
+    }
+
+    /// Counts a reply while it waits for the event loop. From then on, it counts for the connection.
+    private static RemotingReply reserved(RemotingReply reply, ResponseBudget.Reservation memory) {
+        try {
+            if (reply.body().length() > REQUEST_BYTES) {
+                memory.reserve(reply.body().length());
+            }
+            return reply;
+        } catch (MemoryBudget.Refused e) {
+            throw ResponseBudget.error(e);
         }
     }
 

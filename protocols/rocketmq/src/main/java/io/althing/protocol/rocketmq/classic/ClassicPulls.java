@@ -78,19 +78,19 @@ final class ClassicPulls {
 
     /// A client whose heartbeat has not come yet, as after a move to this member, gets all messages if it
     /// checks tags itself. Others must wait.
-    private static MessageFilter filter(RemotingFrame request, @Nullable GroupSession session, String topic) {
+    private static String filter(RemotingFrame request, @Nullable GroupSession session, String topic) {
         String type = request.text("expressionType", "");
         if ((request.integer("sysFlag", 0) & HAS_FILTER) != 0) {
-            return ClassicGroups.parse(GroupSession.Wanted.filter(type, request.text("subscription", "")));
+            return GroupSession.Wanted.filter(type, request.text("subscription", ""));
         }
         var wanted = session == null ? null : session.wanted(topic);
         if (wanted != null && wanted.version() >= request.number("subVersion", 0)) {
-            return ClassicGroups.parse(wanted.filter());
+            return wanted.filter();
         }
         if (type.equals("SQL92") || !CHECKING_TAGS.contains(request.language())) {
             throw RemotingResult.NO_SUBSCRIPTION.because("this member learns the filter with the next heartbeat");
         }
-        return MessageFilter.parse(MessageFilter.ALL);
+        return MessageFilter.ALL;
     }
 
     private static RemotingReply reply(RemotingResult result, QueueState queue, long nextOffset) {
@@ -106,16 +106,20 @@ final class ClassicPulls {
         private final ClassicCall call;
         private final String topic;
         private final int queue;
-        private final MessageFilter filter;
+
+        /// Parsed, it can take twenty times the memory, and thousands of pulls can wait.
+        private final String filterText;
+
         private final long offset;
         private final int countMax;
         private final CompletableFuture<RemotingReply> awaited = new CompletableFuture<>();
 
-        Pull(ClassicCall call, String topic, int queue, MessageFilter filter) {
+        Pull(ClassicCall call, String topic, int queue, String filterText) {
+            var _ = ClassicGroups.parse(filterText);
             this.call = call;
             this.topic = topic;
             this.queue = queue;
-            this.filter = filter;
+            this.filterText = filterText;
             this.offset = call.request().number("queueOffset");
             this.countMax = Math.clamp(call.request().number("maxMsgNums"), 1, MESSAGES_MAX);
         }
@@ -130,6 +134,10 @@ final class ClassicPulls {
             if (offset < 0 || offset > ends.nextOffset()) {
                 return reply(RemotingResult.OFFSET_MOVED, ends, ends.firstOffset());
             }
+            if (offset == ends.nextOffset() || !call.connection().channel.isActive()) {
+                return reply(RemotingResult.NOTHING_NEW, ends, offset);
+            }
+            MessageFilter filter = MessageFilter.parse(filterText);
             boolean isAll = filter.covers(MessageFilter.parse(MessageFilter.ALL));
             var scanned = reader.messages(topic, queue, offset, isAll ? countMax : MESSAGES_MAX, BYTES_MAX);
             ByteBuf body = Unpooled.buffer();
@@ -156,6 +164,8 @@ final class ClassicPulls {
             var waitingPulls = call.connection().waitingPulls;
             WaitingCall<RemotingReply> waiting = context.waitingCalls().of(this, waits, () -> onNext(nothing));
             waitingPulls.add(waiting);
+            long keptBytes = 2L * filterText.length();
+            call.connection().keep(keptBytes);
             waiting.setTimeout(waitMillis, () -> waiting.onNext(nothing));
             var changes = MessagingReader.changesOfQueue(topic, queue);
             Consumer<RemotingReply> changed = page -> {
@@ -173,7 +183,10 @@ final class ClassicPulls {
                 // The connection has cancelled only those that were waiting when it was closed.
                 waiting.cancel();
             }
-            return awaited.whenComplete((_, _) -> waitingPulls.remove(waiting));
+            return awaited.whenComplete((_, _) -> {
+                waitingPulls.remove(waiting);
+                call.connection().keep(-keptBytes);
+            });
         }
 
         @Override
