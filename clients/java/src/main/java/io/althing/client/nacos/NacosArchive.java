@@ -26,6 +26,7 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
@@ -149,7 +150,6 @@ public final class NacosArchive {
         try {
             var settings = LoadSettings.builder()
                     .setSchema(new FailsafeSchema())
-                    .setMaxAliasesForCollections(0)
                     .setUseMarks(false)
                     // The parser copies a long value again each time that it fills its buffer.
                     .setBufferSize(1 << 18)
@@ -173,10 +173,14 @@ public final class NacosArchive {
     }
 
     /// Two bytes of YAML, which take nearly nothing in an archive, become an object of hundreds.
+    /// An alias becomes a copy of a text of any length.
     private static void checkSize(Iterable<Event> parts) {
         int count = 0;
         int depth = 0;
         for (Event part : parts) {
+            if (part instanceof AliasEvent) {
+                throw refusal(METADATA + " has an alias: write its value out");
+            }
             depth += part instanceof CollectionStartEvent ? 1 : part instanceof CollectionEndEvent ? -1 : 0;
             if (++count > YAML_PARTS_MAX || depth > YAML_DEPTH_MAX) {
                 throw refusal(METADATA + " has more than the descriptions of " + FILES_MAX + " files");

@@ -139,15 +139,30 @@ class HttpListsTest {
     @Test
     void aDescriptionThatWouldFillTheHeapIsRefusedBeforeItIsLoaded() throws IOException {
         for (String yaml : List.of("metadata: [" + "a,".repeat(200_000) + "a]", "metadata: " + "[".repeat(100_000))) {
-            var bytes = new ByteArrayOutputStream();
-            try (var zip = new ZipOutputStream(bytes)) {
-                zip.putNextEntry(new ZipEntry(".metadata.yml"));
-                zip.write(yaml.getBytes(StandardCharsets.UTF_8));
-            }
-            assertThat(upload("namespace=bomb", bytes.toByteArray()))
-                    .startsWith("400 ")
-                    .contains("more than the descriptions");
+            assertThat(uploadDescription(yaml)).startsWith("400 ").contains("more than the descriptions");
         }
+        assertThat(uploadDescription("{g: &g long, metadata: [{group: *g, dataId: a}]}"))
+                .startsWith("400 ")
+                .contains("has an alias");
+    }
+
+    private static String uploadDescription(String yaml) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var zip = new ZipOutputStream(bytes)) {
+            zip.putNextEntry(new ZipEntry(".metadata.yml"));
+            zip.write(yaml.getBytes(StandardCharsets.UTF_8));
+        }
+        return upload("namespace=bomb", bytes.toByteArray());
+    }
+
+    @Test
+    void theLimitOfAPageCountsEscapes() {
+        for (int i = 0; i < 12; i++) {
+            publish("escapes", "f" + i, "content=a" + "%01".repeat(250_000));
+        }
+        String response = get("/v1/cs/configs?search=blur&tenant=escapes&pageSize=12");
+        assertThat(response.length()).isLessThan(1_000);
+        assertThat(response).startsWith("400 ").contains("ask for a smaller page");
     }
 
     @Test

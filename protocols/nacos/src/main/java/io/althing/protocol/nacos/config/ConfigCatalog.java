@@ -8,6 +8,7 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
+import io.althing.protocol.nacos.wire.Messages;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
 import io.grpc.Status;
@@ -25,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Lists files, their histories and tenants in Nacos' terms. Lists leave out what the caller may not
 /// read, and secrets stay encrypted.
 public record ConfigCatalog(NacosConfigs configs) {
-    @Limit(of = "files of one page or export", unit = Limit.Unit.CHARACTERS)
-    private static final int TEXT_LENGTH_MAX = 16 << 20;
+    @Limit(of = "files of one page or export, as JSON", unit = Limit.Unit.BYTES)
+    private static final int JSON_BYTES_MAX = 16 << 20;
 
     /// A tenant is described by a file of this group. Nacos has no groups with `@`.
     private static final String OF_TENANTS = "@nacos";
@@ -103,13 +104,14 @@ public record ConfigCatalog(NacosConfigs configs) {
 
     private static <T> List<T> bounded(Stream<T> items, Function<T, NamespaceFile> file) {
         List<T> all = new ArrayList<>();
-        long length = 0;
+        long bytes = 0;
         for (var each = items.iterator(); each.hasNext(); ) {
             all.add(each.next());
-            length += file.apply(all.getLast()).text().length();
-            if (length > TEXT_LENGTH_MAX) {
-                throw new IllegalArgumentException("these files have more than " + TEXT_LENGTH_MAX
-                        + " characters: ask for a smaller page or for one group, or use `ctl config export`");
+            // A character takes up to six bytes.
+            bytes += Messages.json(file.apply(all.getLast()).text()).length;
+            if (bytes > JSON_BYTES_MAX) {
+                throw new IllegalArgumentException("these files have more than " + JSON_BYTES_MAX
+                        + " bytes: ask for a smaller page or for one group, or use `ctl config export`");
             }
         }
         return all;
