@@ -30,18 +30,6 @@ import org.jspecify.annotations.Nullable;
 /// keeps `apiVersion`, `kind` and the metadata that deletion depends on: name, namespace, `uid`,
 /// `resourceVersion`, `ownerReferences`, `finalizers` and `deletionTimestamp`.
 public final class ObjectCache {
-    /// Of the object and of its metadata.
-    static final List<String> KEPT_FIELDS = List.of(
-            "apiVersion",
-            "kind",
-            "name",
-            "namespace",
-            "uid",
-            "resourceVersion",
-            "ownerReferences",
-            "finalizers",
-            "deletionTimestamp");
-
     private final Set<ObjectKey> wholeKinds = new HashSet<>();
 
     /// Has an `ObjectNode` for a kind that is kept whole, and otherwise JSON, which takes a fifth of the memory.

@@ -29,6 +29,10 @@ final class ObjectFeed implements ChangeFeed.Listener {
         void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current);
     }
 
+    private static final List<String> KEPT_AT_ROOT = List.of("apiVersion", "kind");
+    private static final List<String> KEPT_METADATA =
+            List.of("name", "namespace", "uid", "ownerReferences", "finalizers", "deletionTimestamp");
+
     private static final ObjectReader VALUES =
             ObjectJson.MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
@@ -97,25 +101,30 @@ final class ObjectFeed implements ChangeFeed.Listener {
     }
 
     private static ObjectNode parse(Row<StoredKey, StoredObject> row, boolean isWhole) {
-        try (JsonParser parser =
-                ObjectJson.MAPPER.createParser(row.value().content().json().array())) {
+        ObjectNode object = keptFields(row.value().content().json().array(), isWhole);
+        Metadata.of(object).put("resourceVersion", Long.toString(row.modRevision()));
+        return object;
+    }
+
+    /// Builds no trees for the fields that the cache does not keep.
+    static ObjectNode keptFields(byte[] json, boolean isWhole) {
+        try (JsonParser parser = ObjectJson.MAPPER.createParser(json)) {
             parser.nextToken();
-            ObjectNode object = fields(parser, isWhole);
-            Metadata.of(object).put("resourceVersion", Long.toString(row.modRevision()));
-            return object;
+            return fields(parser, isWhole, true);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /// Reads an object or its metadata, and builds no trees for the fields that the cache does not keep.
-    private static ObjectNode fields(JsonParser parser, boolean isWhole) throws IOException {
+    /// Reads an object or its metadata. A custom object can have a `name` of any size at its root.
+    private static ObjectNode fields(JsonParser parser, boolean isWhole, boolean isRoot) throws IOException {
         ObjectNode object = ObjectJson.object();
+        List<String> kept = isRoot ? KEPT_AT_ROOT : KEPT_METADATA;
         while (parser.nextFieldName() instanceof String name) {
             boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
-            if (isObject && name.equals("metadata")) {
-                object.set(name, fields(parser, isWhole));
-            } else if (isWhole ? !name.equals("managedFields") : ObjectCache.KEPT_FIELDS.contains(name)) {
+            if (isRoot && isObject && name.equals("metadata")) {
+                object.set(name, fields(parser, isWhole, false));
+            } else if (isWhole ? !name.equals("managedFields") : kept.contains(name)) {
                 object.set(name, VALUES.readTree(parser));
             } else {
                 parser.skipChildren();

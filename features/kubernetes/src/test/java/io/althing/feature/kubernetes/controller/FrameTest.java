@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.ObjectKey;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,5 +74,15 @@ class FrameTest {
         assertThatThrownBy(() -> ControllerSettings.parse("jobs"))
                 .hasMessageContaining("job, namespace")
                 .hasMessageEndingWith("not \"jobs\"");
+    }
+
+    @Test
+    void theCacheKeepsAFieldOnlyWhereItsSizeIsLimited() {
+        byte[] json = """
+                {"kind": "Widget", "name": "long", "finalizers": ["long"],
+                 "metadata": {"name": "a", "kind": "long", "metadata": {"name": "long"}}}
+                """.getBytes(StandardCharsets.UTF_8);
+        assertThat(ObjectFeed.keptFields(json, false).toString())
+                .isEqualTo("{\"kind\":\"Widget\",\"metadata\":{\"name\":\"a\"}}");
     }
 }

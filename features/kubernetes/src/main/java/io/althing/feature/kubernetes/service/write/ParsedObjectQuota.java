@@ -209,8 +209,8 @@ final class ParsedObjectQuota {
                 return 0;
             }
             JsonNode owners = metadata.path("ownerReferences");
-            long bytes = (long) owners.toString().length()
-                    + metadata.path("finalizers").toString().length();
+            long bytes = (long) ObjectJson.MAPPER.writeValueAsBytes(owners).length
+                    + ObjectJson.MAPPER.writeValueAsBytes(metadata.path("finalizers")).length;
             for (JsonNode owner : owners) {
                 bytes += OWNER_BYTES + owner.path("uid").asText().length();
             }
