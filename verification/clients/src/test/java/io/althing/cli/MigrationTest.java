@@ -126,7 +126,13 @@ class MigrationTest {
             assertThat(refusal(running + " --compare")).contains("203 of 203 items differ");
             assertThat(out("etcd " + snapshot + " --prefix app/1")).contains("wrote 111 items");
             assertThat(out(running)).contains("wrote 92 items; all 203 items");
-            assertThat(out("etcd " + snapshot)).contains("wrote 0 items; all 203 items");
+            althing.access().addUser("bob", "secret").await();
+            assertThat(out("etcd " + snapshot))
+                    .contains(
+                            "wrote 0 items; all 203 items",
+                            "has already (2: ann, root)",
+                            "only the cluster has (1: bob)");
+            assertThat(refusal("etcd --from " + cluster.endpoint(0))).contains("are both at");
 
             althing.kv().put("app/8", "newest").await();
             assertThat(refusal(running)).contains("other content for keys: app/8", "--replace");
@@ -152,6 +158,10 @@ class MigrationTest {
         Path file = folder.resolve("keys.json");
         assertThat(refusal("etcd " + Files.writeString(file, export.substring(0, 70))))
                 .contains("incomplete");
+        assertThat(refusal("etcd " + Files.writeString(file, export.replace("]}", "],\"more\":true}"))))
+                .contains("without --limit");
+        assertThat(refusal("etcd " + Files.writeString(file, export.replace(",\"value\":\"MQ==\"", ""))))
+                .contains("without --keys-only");
         assertThat(out("etcd " + Files.writeString(file, export))).contains("wrote 2 items");
     }
 

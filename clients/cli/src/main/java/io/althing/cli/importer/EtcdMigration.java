@@ -79,7 +79,19 @@ public final class EtcdMigration extends MigrateCommand {
         if (prefix.isEmpty() && !(content.roles().isEmpty() && content.users().isEmpty())) {
             inventory.add(new EtcdParts.Roles(content.roles(), althing.access()));
             inventory.add(new EtcdParts.Users(content.users(), althing.access()));
-            inventory.omit("passwords of users that the cluster has already", "they keep their password here");
+            for (String name : althing.access().users().await()) {
+                if (content.users().stream().anyMatch(each -> each.name().equals(name))) {
+                    inventory.omit(
+                            "passwords of users that the cluster has already",
+                            name,
+                            "they keep their password here; `ctl user passwd` changes it");
+                } else {
+                    inventory.omit(
+                            "the absence of users that only the cluster has",
+                            name,
+                            "they can log in until you run `ctl user delete`");
+                }
+            }
         }
         if (content.isAuthEnabled() && !althing.access().status().await().isEnabled()) {
             inventory.omit("that authentication is on", "run `ctl auth enable` afterwards");
@@ -92,8 +104,15 @@ public final class EtcdMigration extends MigrateCommand {
             for (ImportEntry each = entries.next(); each != null; each = entries.next()) {
                 keys.put(each.key(), new KeyValue(each.key(), each.value(), 0, 0, 0, each.hadLease() ? 1 : 0));
             }
+            if (entries.lacksKeys()) {
+                throw new IOException(file + " has only the first keys of its range: export them without --limit");
+            }
         } catch (ImportFormatException e) {
             throw new IOException(file + " is damaged or no export of etcd: " + e.getMessage(), e);
+        }
+        if (!keys.isEmpty()
+                && keys.values().stream().allMatch(each -> each.value().isEmpty())) {
+            throw new IOException(file + " has no values: export the keys without --keys-only, or give a snapshot");
         }
         return List.copyOf(keys.values());
     }
@@ -118,6 +137,10 @@ public final class EtcdMigration extends MigrateCommand {
         if ((certificate == null) != (key == null)) {
             throw CommandFailure.misused("--from-cert and --from-key need each other: use both");
         }
+        if (commonOptions.addresses().stream()
+                .anyMatch(each -> hostAndPort(each).equals(hostAndPort(address)))) {
+            throw new IOException("the source and the cluster are both at " + address + ": give --endpoints");
+        }
         Tls trust = authorities == null ? Tls.system() : Tls.trusting(authorities);
         AlthingOptions options = AlthingOptions.defaults()
                 .tls(certificate == null || key == null ? trust : trust.withCertificate(certificate, key))
@@ -131,6 +154,10 @@ public final class EtcdMigration extends MigrateCommand {
         } finally {
             Files.deleteIfExists(file);
         }
+    }
+
+    private static String hostAndPort(String address) {
+        return address.replaceFirst("^\\w+://", "").replaceFirst("^localhost:", "127.0.0.1:");
     }
 
     private static void save(String address, AlthingOptions options, Path file) throws IOException {

@@ -26,6 +26,7 @@ final class ImportReader implements AutoCloseable {
     private final SingleLineReader singleLineReader;
     private JsonReader json;
     private boolean isInList;
+    private boolean hasMore;
 
     ImportReader(Reader in) {
         this.singleLineReader = new SingleLineReader(in);
@@ -55,6 +56,11 @@ final class ImportReader implements AutoCloseable {
         }
     }
 
+    /// Returns whether the last range response said that its limit left keys out.
+    boolean lacksKeys() {
+        return hasMore;
+    }
+
     private ImportFormatException cutOff() {
         return bad("the input is incomplete: it ends in the middle of an object");
     }
@@ -73,6 +79,7 @@ final class ImportReader implements AutoCloseable {
     private @Nullable ImportEntry begin() throws IOException, ImportFormatException {
         json = new JsonReader(singleLineReader);
         json.setStrictness(Strictness.STRICT);
+        hasMore = false;
         json.beginObject();
         Map<String, String> fields = new HashMap<>();
         boolean isAnswer = false;
@@ -162,9 +169,11 @@ final class ImportReader implements AutoCloseable {
         if (!json.hasNext()) {
             json.endArray();
             while (json.hasNext()) {
-                // Skips the name and its value.
-                json.skipValue();
-                json.skipValue();
+                if (json.nextName().equals("more")) {
+                    hasMore = json.nextBoolean();
+                } else {
+                    json.skipValue();
+                }
             }
             isInList = false;
             end();

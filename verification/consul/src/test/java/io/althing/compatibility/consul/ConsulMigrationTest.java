@@ -131,6 +131,10 @@ class ConsulMigrationTest {
             assertThat(migrate(member, 1, MANAGEMENT, running)).contains("other content for tokens: ", "keys: app/2");
             assertThat(migrate(member, 0, MANAGEMENT, running + " --replace")).contains("wrote 2 items");
             assertThat(member.send(secret, "GET kv/app/2").statusCode()).isEqualTo(403);
+
+            String revoked = field(consul.ok(secret, "GET acl/token/self"), "AccessorID");
+            consul.ok(MANAGEMENT, "DELETE acl/token/" + revoked);
+            assertThat(migrate(member, 0, MANAGEMENT, running)).contains("only the cluster has (1: " + revoked);
         }
     }
 }

@@ -56,6 +56,19 @@ record AclPart(String kind, String noun, List<JsonObject> items, ConsulHttp targ
                 new AclPart("tokens", "token", moved.apply(data.tokens()), target));
     }
 
+    /// Names the tokens that only the cluster has: Consul may have revoked them since an earlier run.
+    static void reportOtherTokens(ConsulData data, ConsulHttp target, Inventory inventory) throws IOException {
+        Set<String> inSource = data.tokens().stream().map(AclPart::name).collect(Collectors.toSet());
+        for (JsonObject token : target.list("acl/tokens")) {
+            if (!inSource.contains(name(token))) {
+                inventory.omit(
+                        "the absence of tokens that only the cluster has",
+                        name(token),
+                        "they stay valid until you run `consul acl token delete` at a member");
+            }
+        }
+    }
+
     private static boolean moves(JsonObject item, Inventory inventory) {
         if (!objects(item.get("TemplatedPolicies")).isEmpty()) {
             inventory.omit("templated policies of tokens and roles", name(item), "link them to identities or policies");

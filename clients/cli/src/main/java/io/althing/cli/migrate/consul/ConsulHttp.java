@@ -88,7 +88,8 @@ record ConsulHttp(HttpClient client, URI address, String token, Duration timeout
             throw new IOException(request + " has the status " + response.statusCode() + ": "
                     + response.body().lines().findFirst().orElse("")
                     + (response.statusCode() == 403
-                            ? "; give a management token of Consul in $ALTHING_FROM_PASSWORD, and --user root"
+                            ? "; give a management token of Consul in $ALTHING_FROM_PASSWORD and --user root,"
+                                    + " and check that --to is a member"
                             : ""));
         }
         if (response.headers()

@@ -138,6 +138,7 @@ public final class ConsulMigration extends MigrateCommand {
                         + " enable` and give --user root, or give --without-acls");
             }
             AclPart.of(data, target, inventory).forEach(inventory::add);
+            AclPart.reportOtherTokens(data, target, inventory);
             inventory.omit(
                     "default_policy = allow and the default tokens of agents",
                     "what no rule allows is denied: give the anonymous token a policy");

@@ -94,7 +94,10 @@ final class RespConnection implements AutoCloseable {
             int kind = in.read();
             String line = line();
             if (kind == '-') {
-                throw new IOException(address + " refuses " + command.utf8() + ": " + line);
+                throw new IOException(address + " refuses " + command.utf8() + ": " + line
+                        + (line.startsWith("NOAUTH")
+                                ? " Give $ALTHING_FROM_PASSWORD for Redis, and --user for the cluster"
+                                : ""));
             } else if (kind == '+' || kind == ':') {
                 reply.add(Bytes.of(line));
             } else if (kind != '*' && kind != '$' || !line.matches("-1|\\d{1,9}")) {
