@@ -156,6 +156,13 @@ final class AgentHttpApi implements HttpHandler {
             // Any client that may write to the registry chooses the request of a check.
             return ServerResponse.text(403, "Permission denied: a health check changes nothing through an agent");
         }
+        if (ownAgent.needsPermission(method, request)) {
+            // A member checks the permission, and then says that it cannot do this itself.
+            ServerResponse checked = servers.send(method, ofThisNode(request).uri(), token, body, Servers.SHORT);
+            if (checked.status() != 501) {
+                return checked;
+            }
+        }
         ServerResponse own = ownAgent.respond(method, request);
         if (own != null) {
             return own;

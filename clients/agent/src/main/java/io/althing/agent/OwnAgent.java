@@ -28,12 +28,11 @@ final class OwnAgent {
     private static final int LEFT = 3;
     private static final int FAILED = 4;
 
-    /// An agent knows no users, so its own routes are for all clients that reach its port.
-    private record Route(String method, String pattern, Function<ApiQuery, ServerResponse> handler)
+    /// An agent knows no users, so a member checks the requests of a route that is not public.
+    private record Route(String method, String pattern, RouteAccess access, Function<ApiQuery, ServerResponse> handler)
             implements RoutePattern {
-        @Override
-        public RouteAccess access() {
-            return RouteAccess.PUBLIC;
+        Route(String method, String pattern, Function<ApiQuery, ServerResponse> handler) {
+            this(method, pattern, RouteAccess.PUBLIC, handler);
         }
     }
 
@@ -43,7 +42,7 @@ final class OwnAgent {
             new Route("GET", "/metrics", _ -> ServerResponse.text(200, metrics())),
             new Route(RoutePattern.ANY_METHOD, "/v1/agent/host", OwnAgent::refuse),
             new Route("GET", "/v1/agent/metrics", this::consulMetrics),
-            new Route("PUT", "/v1/agent/reload", _ -> reload()),
+            new Route("PUT", "/v1/agent/reload", RouteAccess.USER, _ -> reload()),
             new Route(
                     "PUT",
                     "/v1/agent/join/{}",
@@ -66,6 +65,11 @@ final class OwnAgent {
         this.gossip = gossip;
         this.sockets = sockets;
         this.cache = cache;
+    }
+
+    boolean needsPermission(String method, ApiQuery request) {
+        return router.find(method, request.path()) instanceof HttpRouter.Found<Route> found
+                && found.route().access != RouteAccess.PUBLIC;
     }
 
     /// Returns null for a request that a member answers.

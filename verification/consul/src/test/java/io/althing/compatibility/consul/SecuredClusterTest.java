@@ -208,7 +208,12 @@ class SecuredClusterTest {
             assertThat(agent.ok(MANAGEMENT, "GET agent/service/front")).contains("${none}");
 
             Files.writeString(files.resolve("web.hcl"), "service {\n name = front }");
-            assertThat(agent.send("", "PUT agent/reload").body()).contains("web.hcl: line 2");
+            member.ok(MANAGEMENT, policy("host", "agent 'host' { policy = 'read' }"));
+            String reader = field(member.ok(MANAGEMENT, "PUT acl/token {'Policies':[{'Name':'host'}]}"), "SecretID");
+            for (String token : List.of("", "unknown", reader)) {
+                assertThat(agent.send(token, "PUT agent/reload").statusCode()).isEqualTo(403);
+            }
+            assertThat(agent.send(MANAGEMENT, "PUT agent/reload").body()).contains("web.hcl: line 2");
             assertThat(registered()).isEqualTo("alive cache front own ready");
 
             Files.writeString(files.resolve("web.hcl"), "service { name = \"front\" }");
@@ -216,7 +221,7 @@ class SecuredClusterTest {
         }
         Files.delete(files.resolve("more.json"));
         try (var agent = agent(files)) {
-            agent.ok("", "PUT agent/reload");
+            agent.ok(MANAGEMENT, "PUT agent/reload");
             assertThat(registered()).isEqualTo("front");
         }
     }

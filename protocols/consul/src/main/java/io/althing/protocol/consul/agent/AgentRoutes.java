@@ -49,8 +49,7 @@ public final class AgentRoutes {
                         "PUT",
                         "/v1/agent/leave",
                         "a member does not leave its cluster through this API: use \"althing ctl member remove\""),
-                ApiRoute.refused(
-                        "PUT", "/v1/agent/reload", "only agents with --config-dir read files again: restart a member"),
+                ApiRoute.put("/v1/agent/reload", AgentRoutes::reload),
                 ApiRoute.refused("PUT", "/v1/agent/token/{}", "tokens are not kept: send one with each request"),
                 ApiRoute.ofPublic("/v1/agent/connect/{*}", AgentRoutes::connect),
                 ApiRoute.ofPublic("/v1/connect/{*}", AgentRoutes::connect));
@@ -65,6 +64,14 @@ public final class AgentRoutes {
             call.requireRead(Bytes.utf8("agent/" + call.environment().agentNode()));
             handler.accept(call);
         });
+    }
+
+    /// An agent passes the request on for the check of the permission, and reloads after the status 501.
+    private static void reload(ApiCall call) {
+        if (!call.mayWrite(call.caller(), Bytes.utf8("agent/" + call.agentNode()))) {
+            throw ApiException.permissionDenied();
+        }
+        throw new ApiException(501, "only agents with --config-dir read files again: restart a member");
     }
 
     private static void self(ApiCall call) {

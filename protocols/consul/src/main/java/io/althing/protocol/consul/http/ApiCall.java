@@ -13,6 +13,7 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -90,6 +91,11 @@ public final class ApiCall {
         if (!permissions().allows(name)) {
             throw ApiException.permissionDenied();
         }
+    }
+
+    /// Returns whether a user, such as the caller or its agent, may write this key now.
+    public boolean mayWrite(Caller user, Bytes name) {
+        return environment.member().store().authorizer().checkWrite(user, KeyRange.single(name)) == null;
     }
 
     /// The token of the request; empty for none.

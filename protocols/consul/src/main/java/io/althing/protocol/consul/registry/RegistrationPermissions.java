@@ -9,9 +9,7 @@ import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
-import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
-import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -36,7 +34,7 @@ public final class RegistrationPermissions {
                 nodes.add(agentOf(check));
             }
         }
-        nodes.removeIf(node -> node.isEmpty() || mayWrite(call, call.caller(), RegistryView.nodeName(node)));
+        nodes.removeIf(node -> node.isEmpty() || call.mayWrite(call.caller(), RegistryView.nodeName(node)));
         if (nodes.isEmpty()) {
             next.run();
             return;
@@ -46,7 +44,7 @@ public final class RegistrationPermissions {
         call.findAgent(agent -> {
             for (String node : nodes) {
                 // An agent may write other nodes only to record their failure.
-                if (!node.equals(call.otherAgent()) || !mayWrite(call, agent, RegistryView.nodeName(node))) {
+                if (!node.equals(call.otherAgent()) || !call.mayWrite(agent, RegistryView.nodeName(node))) {
                     throw new ApiException(
                             403,
                             "Permission denied: this needs WRITE for " + RegistryView.nodeName(node)
@@ -58,7 +56,7 @@ public final class RegistrationPermissions {
     }
 
     private static void requireDestination(ApiCall call, Bytes key) {
-        if (!mayWrite(call, call.caller(), key)) {
+        if (!call.mayWrite(call.caller(), key)) {
             throw new ApiException(403, "Permission denied: a proxy needs WRITE for its destination, " + key);
         }
     }
@@ -68,10 +66,5 @@ public final class RegistrationPermissions {
         return check.definition().kind() == CheckKind.TTL
                 ? ""
                 : check.definition().agent();
-    }
-
-    private static boolean mayWrite(ApiCall call, Caller caller, Bytes key) {
-        var authorizer = call.environment().member().store().authorizer();
-        return authorizer.checkWrite(caller, KeyRange.single(key)) == null;
     }
 }
