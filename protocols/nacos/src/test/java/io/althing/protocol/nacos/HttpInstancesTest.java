@@ -89,4 +89,22 @@ class HttpInstancesTest {
     void anInstanceThatIsNotValidIsRefused(String query) {
         assertThat(send("POST", "/v1/ns/instance?serviceName=invalid&" + query)).startsWith("400 ");
     }
+
+    @Test
+    void anInstanceKeepsItsHealthWhileItIsOffline() {
+        String query = "?serviceName=sick&ip=10.0.0.1&port=80";
+        String instance = "/v1/ns/instance" + query;
+        send("POST", instance + "&ephemeral=false&healthy=false");
+        send("PUT", instance + "&enabled=false");
+        send("PUT", instance + "&enabled=true");
+        assertThat(send("GET", instance)).contains("\"healthy\":false", "\"metadata\":{}");
+
+        for (boolean isHealthy : new boolean[] {true, false}) {
+            send("PUT", instance + "&enabled=false");
+            send("PUT", "/v1/ns/health/instance" + query + "&healthy=" + isHealthy);
+            assertThat(send("GET", instance)).contains("\"healthy\":" + isHealthy, "\"enabled\":false");
+            send("PUT", instance + "&enabled=true");
+            assertThat(send("GET", instance)).contains("\"healthy\":" + isHealthy, "\"enabled\":true");
+        }
+    }
 }

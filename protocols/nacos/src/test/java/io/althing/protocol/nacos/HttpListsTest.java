@@ -64,6 +64,8 @@ class HttpListsTest {
         assertThat(get(search + "blur&dataId=db*.yaml&pageNo=2"))
                 .contains("\"totalCount\":2", "\"pagesAvailable\":2", "\"content\":\"name: db.yaml\"");
         assertThat(get(search + "accurate&dataId=db*")).contains("\"totalCount\":0");
+        assertThat(get("/v1/cs/configs?search=blur&tenant=*&dataId=web.yaml")).contains("\"tenant\":\"search\"");
+        publish("search", "web.yaml", "content=without:+appName");
         assertThat(get(search + "accurate&dataId=&group=&appName=we")).contains("\"totalCount\":1");
         assertThat(get("/v3/admin/cs/config/list?namespaceId=search&configDetail=n*test"))
                 .contains("\"code\":0", "\"totalCount\":1", "\"groupName\":\"g\"");

@@ -56,7 +56,8 @@ public record ConfigCatalog(NacosConfigs configs) {
     /// Returns current releases, in the order of their groups and names.
     public CompletableFuture<Part<Release>> search(Caller caller, FileFilter filter, long skipped, int limit) {
         return configs.access().list(caller, reader -> {
-            List<NamespaceId> found = files(reader, caller, filter.tenant())
+            List<NamespaceId> found = readable(reader, caller)
+                    .filter(id -> !id.application().equals(OF_TENANTS))
                     .filter(id -> filter.matches(id) && reader.current(id).release() != 0)
                     .filter(id -> !filter.needsFile() || matches(reader, filter, id))
                     .toList();

@@ -4,10 +4,11 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.store.data.Limit;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Which files of a tenant a search finds. Empty parts match all files.
 ///
-/// @param isBlurred whether `*` in `group` and `dataId` stands for any text
+/// @param isBlurred whether `*` in `tenant`, `group` and `dataId` stands for any text
 /// @param content a part of the text, in which `*` stands for any text
 /// @param types such as `yaml`
 /// @param ids see [ConfigCatalog#id]
@@ -25,13 +26,18 @@ public record FileFilter(
     private static final int PATTERN_LENGTH_MAX = 256;
 
     public FileFilter {
-        if (Math.max(content.length(), Math.max(group.length(), dataId.length())) > PATTERN_LENGTH_MAX) {
+        if (Stream.of(tenant, group, dataId, content).anyMatch(each -> each.length() > PATTERN_LENGTH_MAX)) {
             throw new IllegalArgumentException("a search has at most " + PATTERN_LENGTH_MAX + " characters");
         }
+        var _ = NacosConfigs.environment(tenant);
     }
 
     boolean matches(NamespaceId id) {
-        return matchesName(group, id.application())
+        boolean isInTenant = isBlurred && tenant.contains("*")
+                ? matches(tenant, NacosConfigs.tenant(id))
+                : id.environment().equals(NacosConfigs.environment(tenant));
+        return isInTenant
+                && matchesName(group, id.application())
                 && matchesName(dataId, id.name())
                 && (ids.isEmpty() || ids.contains(ConfigCatalog.id(id)));
     }

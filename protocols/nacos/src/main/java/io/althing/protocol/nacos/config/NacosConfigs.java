@@ -7,6 +7,7 @@ import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.model.Canary;
 import io.althing.feature.config.state.model.CanaryRule;
 import io.althing.feature.config.state.model.ConfigClient;
+import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -168,16 +170,33 @@ public final class NacosConfigs {
             String name = isBeta ? BETA : TAG + publication.tag();
             operation = CompletableFuture.completedFuture(
                     new ConfigOperation.StartCanary(namespace, name, file, rule, 0, 0, 0));
-        } else if (publication.casMd5().isEmpty()) {
-            operation = CompletableFuture.completedFuture(
-                    new ConfigOperation.Publish(namespace, file, ConfigOperation.ANY, 0));
         } else {
-            operation = releaseWithMd5(caller, namespace, publication.casMd5())
-                    .thenApply(release -> new ConfigOperation.Publish(namespace, file, release, 0));
+            CompletableFuture<Long> replaced = publication.casMd5().isEmpty()
+                    ? CompletableFuture.completedFuture(ConfigOperation.ANY)
+                    : releaseWithMd5(caller, namespace, publication.casMd5());
+            operation = replaced.thenCombine(
+                    withApp(caller, namespace, file),
+                    (release, named) -> new ConfigOperation.Publish(namespace, named, release, 0));
         }
         return operation
                 .thenCompose(each -> access.write(caller, publication.reason(), each))
                 .thenAccept(_ -> {});
+    }
+
+    /// As in Nacos, a file keeps its application unless the client names another.
+    private CompletableFuture<NamespaceFile> withApp(Caller caller, NamespaceId namespace, NamespaceFile file) {
+        if (file.labels().containsKey(Publication.APP)) {
+            return CompletableFuture.completedFuture(file);
+        }
+        return access.list(caller, reader -> {
+            access.requireRelease(caller, namespace);
+            var current = reader.release(namespace, reader.current(namespace).release());
+            var labels = new TreeMap<>(file.labels());
+            if (current != null && current.file().labels().get(Publication.APP) instanceof String app) {
+                labels.put(Publication.APP, app);
+            }
+            return new NamespaceFile(file.format(), file.text(), labels);
+        });
     }
 
     private static SortedSet<String> names(String separated) {

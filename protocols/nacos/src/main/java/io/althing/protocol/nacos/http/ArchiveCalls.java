@@ -83,6 +83,9 @@ final class ArchiveCalls {
     }
 
     private CompletableFuture<NacosHttpResponse> exportNow(NacosHttpRequest call, Caller caller) {
+        if (call.tenant().contains("*")) {
+            throw new IllegalArgumentException("an archive has the files of one namespace: name it without *");
+        }
         boolean isOld = call.version() == 1 && !call.isSet("exportV2");
         return catalog.search(caller, SearchCalls.filter(call, true), 0, Integer.MAX_VALUE)
                 .thenCompose(found -> worker.submit(caller, 0, () -> {

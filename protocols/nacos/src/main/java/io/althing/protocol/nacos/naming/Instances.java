@@ -33,6 +33,9 @@ final class Instances {
     /// Only for an id that the client has chosen.
     private static final String ID_LABEL = "nacos.id";
 
+    /// Only for an instance that is not healthy. Its state says so too, but not while it is offline.
+    private static final String HEALTH_LABEL = "nacos.unhealthy";
+
     /// Stands in front of names of metadata that would be taken for one of these labels.
     private static final String ESCAPE = "nacos.metadata.";
 
@@ -82,6 +85,9 @@ final class Instances {
         if (!cluster(instance).equals(Constants.DEFAULT_CLUSTER_NAME)) {
             labels.put(CLUSTER_LABEL, cluster(instance));
         }
+        if (!instance.isHealthy()) {
+            labels.put(HEALTH_LABEL, "true");
+        }
         int weight = weight(instance.getWeight());
         if (weight != instance.getWeight()) {
             labels.put(WEIGHT_LABEL, Double.toString(instance.getWeight()));
@@ -99,11 +105,15 @@ final class Instances {
                 false);
     }
 
-    /// Returns an instance with the weight and the metadata of an update. What Nacos does not know stays.
+    /// Returns an instance with the weight, metadata and health of an update. All else stays.
     static io.althing.feature.registry.state.model.Instance updated(
-            io.althing.feature.registry.state.model.Instance before, InstanceUpdate update) {
+            io.althing.feature.registry.state.model.Instance before, InstanceUpdate update, boolean isHealthy) {
         SortedMap<String, String> labels = new TreeMap<>(before.labels());
         update.metadata().forEach((name, value) -> labels.put(label(name), value));
+        // The owners of other instances change their state without this label.
+        if (before.id().node().startsWith(NODE)) {
+            labels.compute(HEALTH_LABEL, (_, _) -> isHealthy ? null : "true");
+        }
         Double weight = update.weight();
         if (weight != null) {
             labels.remove(WEIGHT_LABEL);
@@ -144,7 +154,7 @@ final class Instances {
 
     private static String label(String name) {
         boolean isTaken = name.startsWith(ESCAPE)
-                || List.of(CLUSTER_LABEL, WEIGHT_LABEL, ID_LABEL).contains(name);
+                || List.of(CLUSTER_LABEL, WEIGHT_LABEL, ID_LABEL, HEALTH_LABEL).contains(name);
         return isTaken ? ESCAPE + name : name;
     }
 
@@ -171,6 +181,15 @@ final class Instances {
         return instance.isHealthy() ? InstanceState.UP : InstanceState.STARTING;
     }
 
+    /// Returns the health that a client has set, whatever the checks say.
+    static boolean isReportedHealthy(ServiceInstance registered) {
+        return switch (registered.state()) {
+            case UP -> true;
+            case STARTING -> false;
+            case DRAINING, DOWN -> !registered.definition().labels().containsKey(HEALTH_LABEL);
+        };
+    }
+
     /// An instance for Nacos' clients, whatever the protocol that registered it. One that is
     /// draining is not enabled, so that clients call others.
     static Instance found(ServiceId service, ServiceInstance registered) {
@@ -178,6 +197,7 @@ final class Instances {
         var labels = new HashMap<>(definition.labels());
         String cluster = Objects.requireNonNullElse(labels.remove(CLUSTER_LABEL), Constants.DEFAULT_CLUSTER_NAME);
         String weight = labels.remove(WEIGHT_LABEL);
+        labels.remove(HEALTH_LABEL);
         var instance = new Instance();
         instance.setInstanceId(Objects.requireNonNullElse(
                 labels.remove(ID_LABEL),
@@ -185,7 +205,7 @@ final class Instances {
         instance.setIp(registered.host());
         instance.setPort(definition.port());
         instance.setWeight(weight == null ? definition.passingWeight() : weight(weight, definition.passingWeight()));
-        instance.setHealthy(registered.state() != InstanceState.STARTING && registered.health() != Health.CRITICAL);
+        instance.setHealthy(isReportedHealthy(registered) && registered.health() != Health.CRITICAL);
         instance.setEnabled(registered.state() == InstanceState.UP || registered.state() == InstanceState.STARTING);
         instance.setEphemeral(registered.lease() != 0 || registered.isOverdue());
         instance.setClusterName(cluster);

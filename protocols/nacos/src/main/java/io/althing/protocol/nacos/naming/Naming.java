@@ -171,7 +171,8 @@ public final class Naming {
         ServiceInstance before = found.value();
         InstanceId id = before.definition().id();
         List<RegistryOperation> operations = new ArrayList<>();
-        var after = Instances.updated(before.definition(), update);
+        boolean isHealthy = Objects.requireNonNullElse(update.isHealthy(), Instances.isReportedHealthy(before));
+        var after = Instances.updated(before.definition(), update, isHealthy);
         if (!after.equals(before.definition())) {
             if (before.isOverdue()) {
                 throw Status.FAILED_PRECONDITION
@@ -181,7 +182,6 @@ public final class Naming {
             operations.add(
                     new RegistryOperation.PutInstance(after, before.state(), before.lease(), found.changeRevision()));
         }
-        boolean isHealthy = Objects.requireNonNullElse(update.isHealthy(), before.state() != InstanceState.STARTING);
         InstanceState enabled = isHealthy ? InstanceState.UP : InstanceState.STARTING;
         Boolean isEnabled = update.isEnabled();
         if (isEnabled != null) {
