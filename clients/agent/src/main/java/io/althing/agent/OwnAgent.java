@@ -82,7 +82,10 @@ final class OwnAgent {
 
     private ServerResponse members(ApiQuery request) {
         var members = new JsonArray();
-        gossip.agents().forEach(agent -> members.add(member(agent)));
+        // As in Consul, only servers know the servers of data centres.
+        if (request.value("wan").isEmpty()) {
+            gossip.agents().forEach(agent -> members.add(member(agent)));
+        }
         return ServerResponse.json(
                 Filter.parse(request.value("filter")).apply(members).toString());
     }
@@ -166,6 +169,11 @@ final class OwnAgent {
             self.add("Member", member(own));
         }
         self.add("Meta", new JsonObject());
+        var consul = new JsonObject();
+        consul.addProperty("server", "false");
+        var stats = new JsonObject();
+        stats.add("consul", consul);
+        self.add("Stats", stats);
         return self;
     }
 
@@ -173,6 +181,7 @@ final class OwnAgent {
         URI address = URI.create("tcp://" + agent.address());
         var tags = new JsonObject();
         tags.addProperty("role", "node");
+        tags.addProperty("build", API_VERSION + ":althing");
         tags.addProperty("dc", options.datacenter());
         var member = new JsonObject();
         member.addProperty("Name", agent.name());

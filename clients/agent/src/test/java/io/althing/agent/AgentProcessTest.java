@@ -182,7 +182,8 @@ class AgentProcessTest {
         assertThat(send(two, "GET", "/v1/agent/members?filter=Name%3D%3Dn1").body())
                 .contains("n1")
                 .doesNotContain("n2");
-        assertThat(send(two, "GET", "/v1/agent/members?wan=1").statusCode()).isEqualTo(400);
+        assertThat(send(two, "GET", "/v1/agent/members?wan=1").body()).isEqualTo("[]");
+        assertThat(send(two, "GET", "/v1/agent/self").body()).contains("\"Stats\":{\"consul\"");
     }
 
     @Test

@@ -134,7 +134,10 @@ public final class AgentRoutes {
     private static JsonObject member(ApiCall call, MemberView member, boolean isAlive) {
         URI url = URI.create("tcp://" + address(member));
         var json = new JsonObject();
-        json.addProperty("Name", member.name());
+        // In Consul's list of all data centres. Prometheus' exporter reports a cluster without that as down.
+        String suffix =
+                call.parameter("wan").isEmpty() ? "" : "." + call.environment().datacenter();
+        json.addProperty("Name", member.name() + suffix);
         json.addProperty("Addr", url.getHost());
         json.addProperty("Port", url.getPort());
         json.add(

@@ -16,6 +16,7 @@ import io.althing.protocol.consul.registry.RegistryReader;
 import io.althing.protocol.consul.registry.Scope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// `/v1/health`: what clients ask to find instances that they can call.
 public final class HealthRoutes {
@@ -44,7 +45,9 @@ public final class HealthRoutes {
         Filter filter = Filter.of(call);
         String node = call.part(0);
         RegistryReader.answer(call, Scope.node(node), reader -> {
-            var checks = reader.view().checks(reader.view().spellingOfNode(node)).stream()
+            String spelling = reader.view().spellingOfNode(node);
+            var instances = reader.view().instancesOn(spelling).stream();
+            var checks = RegistryReader.withStates(reader.view().checks(spelling), instances).stream()
                     .filter(check -> !call.has(RUN_BY_AGENT)
                             || !check.value().definition().agent().isEmpty())
                     .toList();
@@ -59,7 +62,8 @@ public final class HealthRoutes {
         RegistryReader.answer(call, Scope.service(call, service), reader -> {
             var checks = new ArrayList<Registered<Check>>();
             for (Registered<ServiceInstance> instance : reader.instancesInAnyCase(service)) {
-                checks.addAll(reader.view().checks(instance.value().definition().id()));
+                var stored = reader.view().checks(instance.value().definition().id());
+                checks.addAll(RegistryReader.withStates(stored, Stream.of(instance)));
             }
             return filter.apply(reader.nearestFirst(objects(reader.visibleChecks(checks, null)), "Node"));
         });
@@ -73,7 +77,9 @@ public final class HealthRoutes {
         Filter filter = Filter.of(call);
         var health = call.part(0).equals("any") ? null : HealthText.parse(call.part(0));
         RegistryReader.answer(call, Scope.CHECKS, reader -> {
-            var checks = objects(reader.visibleChecks(reader.view().checks(), health));
+            var view = reader.view();
+            var instances = view.services().keySet().stream().flatMap(service -> view.instances(service).stream());
+            var checks = objects(reader.visibleChecks(RegistryReader.withStates(view.checks(), instances), health));
             return filter.apply(reader.nearestFirst(checks, "Node"));
         });
     }

@@ -19,6 +19,7 @@ public final class ParameterRules {
 
     private static final String ENTERPRISE = "there are no namespaces and partitions, as in Consul's community edition";
     private static final String PEERS = "there are no cluster peers: name another data centre with dc";
+    private static final String WAN = "data centres do not gossip: see /v1/catalog/datacenters";
     private static final String EVENTS =
             "events are not selected by services: select their nodes with the parameter node";
     private static final Set<String> EMPTY = Set.of("");
@@ -30,7 +31,8 @@ public final class ParameterRules {
             new Unserved("/", "sameness-group", EMPTY, PEERS),
             new Unserved("/", "sg", EMPTY, PEERS),
             new Unserved("/", "segment", Set.of("", "_all"), "there are no network segments: leave it out"),
-            new Unserved("/v1/agent/", "wan", EMPTY, "data centres do not gossip: see /v1/catalog/datacenters"),
+            new Unserved("/v1/agent/join/", "wan", EMPTY, WAN),
+            new Unserved("/v1/agent/force-leave/", "wan", EMPTY, WAN),
             new Unserved("/v1/query/", "connect", Set.of("", "false", "0"), "there is no service mesh: leave it out"),
             new Unserved("/v1/operator/usage", "global", Set.of(), "ask each data centre with dc"),
             new Unserved("/v1/event/fire/", "service", EMPTY, EVENTS),

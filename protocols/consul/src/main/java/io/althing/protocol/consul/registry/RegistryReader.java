@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads what the caller of one request may see of the registry. Used by one thread.
@@ -193,22 +194,32 @@ public final class RegistryReader {
         for (var check : view.checks(instance.id())) {
             checks.add(CheckJson.of(check, instance));
         }
-        InstanceState state = registered.value().state();
-        if (state != InstanceState.UP) {
-            var check = new Check(
-                    new CheckId(
-                            instance.id().node(),
-                            CheckJson.SERVICE_MAINTENANCE + instance.id().name()),
-                    "Service Maintenance Mode",
-                    instance.id().name(),
-                    Health.CRITICAL,
-                    "",
-                    "the instance is " + state,
-                    CheckDefinition.REPORTED);
-            checks.add(CheckJson.of(
-                    new Registered<>(check, registered.createRevision(), registered.changeRevision()), instance));
-        }
+        stateCheck(registered).forEach(check -> checks.add(CheckJson.of(check, instance)));
         return checks;
+    }
+
+    /// Returns these checks, and one more for each of the instances that is not [InstanceState#UP].
+    public static List<Registered<Check>> withStates(
+            List<Registered<Check>> checks, Stream<Registered<ServiceInstance>> instances) {
+        return Stream.concat(checks.stream(), instances.flatMap(RegistryReader::stateCheck))
+                .toList();
+    }
+
+    private static Stream<Registered<Check>> stateCheck(Registered<ServiceInstance> registered) {
+        InstanceState state = registered.value().state();
+        if (state == InstanceState.UP) {
+            return Stream.empty();
+        }
+        InstanceId id = registered.value().definition().id();
+        var check = new Check(
+                new CheckId(id.node(), CheckJson.SERVICE_MAINTENANCE + id.name()),
+                "Service Maintenance Mode",
+                id.name(),
+                Health.CRITICAL,
+                "",
+                "the instance is " + state,
+                CheckDefinition.REPORTED);
+        return Stream.of(new Registered<>(check, registered.createRevision(), registered.changeRevision()));
     }
 
     /// The checks that the caller may see, of nodes with the labels of `node-meta`.

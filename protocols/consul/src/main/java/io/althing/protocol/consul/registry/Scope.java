@@ -16,7 +16,14 @@ public record Scope(Function<RegistryView, KeyRange> range, ToLongFunction<Regis
     public static final Scope NODES = new Scope(_ -> RegistryView.changesOfNodes(), RegistryView::revisionOfNodes);
     public static final Scope SERVICES =
             new Scope(_ -> RegistryView.changesOfServices(), RegistryView::revisionOfServices);
-    public static final Scope CHECKS = new Scope(_ -> RegistryView.changesOfChecks(), RegistryView::revisionOfChecks);
+
+    /// All checks, and the instances, whose states appear as checks.
+    /// The range has the tables between them, too.
+    public static final Scope CHECKS = new Scope(
+            _ -> new KeyRange(
+                    InstanceChange.range().from(),
+                    RegistryView.changesOfChecks().to()),
+            view -> Math.max(view.revisionOfChecks(), revisionOfInstances(view)));
 
     /// The instances of all services.
     public static final Scope INSTANCES = new Scope(_ -> InstanceChange.range(), Scope::revisionOfInstances);

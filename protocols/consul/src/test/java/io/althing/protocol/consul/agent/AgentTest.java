@@ -333,4 +333,26 @@ class AgentTest {
                 .isEqualTo(501);
         assertThat(CONSUL.delete("/v1/operator/raft/peer?id=1").body()).contains("ctl member remove");
     }
+
+    @Test
+    void eachListOfChecksShowsAnInstanceThatIsDown() throws Exception {
+        register("{\"Name\": \"web\"}");
+        String critical = "/v1/health/state/critical";
+        String index =
+                CONSUL.get(critical).headers().firstValue("X-Consul-Index").orElseThrow();
+        var waiting = CONSUL.getLater(critical + "?index=" + index);
+        assertThat(CONSUL.get(critical + "?wait=100ms&index=" + index).body()).doesNotContain("is DOWN");
+
+        var down = new RegistryOperation.SetState(new InstanceId("solo", "web"), InstanceState.DOWN);
+        CONSUL.member.write(RegistryRequest.of(down).command(), _ -> {});
+
+        assertThat(waiting.get(60, TimeUnit.SECONDS).body()).contains("is DOWN");
+        assertThat(CONSUL.get("/v1/health/checks/web").body()).contains("is DOWN");
+        assertThat(CONSUL.get("/v1/health/node/solo").body()).contains("is DOWN");
+    }
+
+    @Test
+    void theServersOfAllDataCentresAreTheMembers() throws Exception {
+        assertThat(CONSUL.get("/v1/agent/members?wan=1").body()).contains("\"solo.dc1\"");
+    }
 }

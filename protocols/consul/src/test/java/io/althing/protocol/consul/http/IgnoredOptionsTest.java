@@ -43,7 +43,7 @@ class IgnoredOptionsTest {
         501 | distances          | PUT coordinate/update {'Node':'a'}
         400 | peer               | GET health/service/web?peer=east
         400 | sameness-group     | GET health/service/web?sameness-group=all
-        400 | wan                | GET agent/members?wan=1
+        400 | wan                | PUT agent/join/other?wan=1
         400 | segment            | GET coordinate/nodes?segment=alpha
         400 | connect            | GET query/a/execute?connect=true
         400 | global             | GET operator/usage?global
