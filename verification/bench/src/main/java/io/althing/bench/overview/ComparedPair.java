@@ -10,18 +10,42 @@ import java.nio.file.Path;
 /// @param name on the command line
 /// @param title in the chart
 /// @param load a sentence about the requests
-/// @param guarantee what the other system has done with a write when it responds
+/// @param ourGuarantee what Althing has done with the data when it responds
+/// @param guarantee the same for the other system
 /// @param members of Althing
 /// @param version of the other system
 record ComparedPair(
         String name,
         String title,
         String load,
+        String ourGuarantee,
         String guarantee,
         int members,
         Version version,
         Side ours,
         Side theirs) {
+    /// A row whose requests are writes.
+    ComparedPair(
+            String name,
+            String title,
+            String load,
+            String guarantee,
+            int members,
+            Version version,
+            Side ours,
+            Side theirs) {
+        this(
+                name,
+                title,
+                load,
+                members == 1 ? "synced by one member" : "synced by two of three members",
+                guarantee,
+                members,
+                version,
+                ours,
+                theirs);
+    }
+
     interface Version {
         /// Builds or downloads the system if necessary.
         ///

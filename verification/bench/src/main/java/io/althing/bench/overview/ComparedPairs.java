@@ -67,6 +67,8 @@ final class ComparedPairs {
                 etcdPair(),
                 zooKeeper(),
                 consul(),
+                ConfigurationPairs.nacos(althing()),
+                ConfigurationPairs.apollo(althing()),
                 redis(locks, true),
                 redis(locks, false),
                 kafka(messages, true),
@@ -170,7 +172,7 @@ final class ComparedPairs {
                 new Side(theirs, false, false));
     }
 
-    private static List<Integer> ports(BenchCluster cluster) {
+    static List<Integer> ports(BenchCluster cluster) {
         return cluster.endpoints().stream()
                 .map(endpoint -> Integer.valueOf(endpoint.substring(endpoint.indexOf(':') + 1)))
                 .toList();

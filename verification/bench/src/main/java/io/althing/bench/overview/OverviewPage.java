@@ -123,11 +123,10 @@ final class OverviewPage {
             text.append(figures("", row.version(), row.theirs()));
         }
         text.append(operation).append("\n## Loads and guarantees\n\n");
-        text.append(line("load", "requests", "Althing's write is", "the other's write is") + "|---|---|---|---|\n");
+        text.append(line("load", "requests", "Althing's data is", "the other's data is") + "|---|---|---|---|\n");
         for (OverviewRow row : rows) {
             ComparedPair pair = row.pair();
-            String ours = pair.members() == 1 ? "synced by one member" : "synced by two of three members";
-            text.append(line(pair.title(), pair.load(), ours, pair.guarantee()));
+            text.append(line(pair.title(), pair.load(), pair.ourGuarantee(), pair.guarantee()));
         }
         text.append("\n## Not measured\n\n").append(missing).append(NOT_STARTED);
         Files.createDirectories(file.resolveSibling("."));

@@ -84,7 +84,7 @@ public final class InstalledServers {
         return cluster;
     }
 
-    private static BenchCluster cluster(Path folder) {
+    static BenchCluster cluster(Path folder) {
         return new BenchCluster(
                 SystemApi.OTHER,
                 folder,

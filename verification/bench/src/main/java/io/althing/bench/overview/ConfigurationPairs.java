@@ -1,0 +1,136 @@
+package io.althing.bench.overview;
+
+import io.althing.bench.overview.ComparedPair.Side;
+import io.althing.bench.overview.ComparedPair.Turn;
+import io.althing.bench.system.AlthingSystem;
+import io.althing.bench.system.BenchCluster;
+import io.althing.bench.system.ConfigurationServers;
+import io.althing.bench.turn.BlockingClient;
+import io.althing.bench.turn.LeanHttpClient;
+import io.althing.bench.turn.LoadMeter;
+import io.althing.bench.turn.TurnFigures;
+import io.althing.testkit.FreePorts;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// The rows of Nacos and Apollo. Each compares one server with one member.
+final class ConfigurationPairs {
+    private static final int CONNECTIONS = 32;
+    private static final List<String> APPLICATIONS = names("app-", 10);
+    private static final List<String> KEYS = names("key-", 10);
+    private static final String VALUE = randomText(90);
+
+    /// A released namespace, as both servers write it in a response.
+    private static final String ITEMS =
+            KEYS.stream().map(key -> "\"" + key + "\":\"" + VALUE + "\"").collect(Collectors.joining(",", "{", "}"));
+
+    private ConfigurationPairs() {}
+
+    static ComparedPair nacos(AlthingSystem althing) {
+        Turn ours = (folder, _, meter) -> {
+            List<Integer> ports = FreePorts.take(2);
+            List<String> flags = List.of(
+                    "--protocols=nacos",
+                    "--nacos-listen-urls=tcp://127.0.0.1:" + ports.getFirst(),
+                    "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + ports.getLast());
+            return althing.start(folder, 1, _ -> flags).useOnce(cluster -> publish(cluster, ports.getFirst(), meter));
+        };
+        Turn theirs = (folder, _, meter) ->
+                ConfigurationServers.nacos(folder).useOnce(cluster -> publish(cluster, port(cluster), meter));
+        return new ComparedPair(
+                "nacos",
+                "Nacos: writes of files",
+                CONNECTIONS + " connections each publish 256 new bytes to a configuration file of their own"
+                        + " with HTTP/1.1. Both keep the history.",
+                "synced by one standalone server, in its embedded Derby instead of MySQL",
+                1,
+                ConfigurationServers::nacosVersion,
+                Side.ofAlthing(ours),
+                new Side(theirs, true, false));
+    }
+
+    private static TurnFigures publish(BenchCluster cluster, int port, LoadMeter meter) throws IOException {
+        return BlockingClient.measure(cluster, meter, CONNECTIONS, client -> {
+            var http = new LeanHttpClient(port, null, "");
+            // Few files: Nacos creates them one at a time, as each updates the same counter of its quota.
+            String path = "/nacos/v1/cs/configs?group=bench&dataId=file-" + client + "&content=";
+            BlockingClient.Request request = _ -> {
+                // A server could skip the write of a content that it has already.
+                String response = http.call("POST", path + randomText(256), "");
+                if (!response.equals("true")) {
+                    throw new IOException("a file was not published: " + response);
+                }
+            };
+            return new BlockingClient(request, http);
+        });
+    }
+
+    static ComparedPair apollo(AlthingSystem althing) {
+        Turn ours = (folder, _, meter) -> {
+            int port = FreePorts.take(1).getFirst();
+            List<String> flags = List.of("--protocols=apollo", "--apollo-listen-urls=tcp://127.0.0.1:" + port);
+            return althing.start(folder, 1, _ -> flags).useOnce(cluster -> {
+                release(port);
+                return read(cluster, port, meter);
+            });
+        };
+        Turn theirs = (folder, _, meter) -> ConfigurationServers.apollo(folder, APPLICATIONS, ITEMS)
+                .useOnce(cluster -> read(cluster, port(cluster), meter));
+        return new ComparedPair(
+                "apollo",
+                "Apollo: reads",
+                CONNECTIONS + " connections read " + APPLICATIONS.size()
+                        + " released namespaces of 1 KB from `/configs` with HTTP/1.1.",
+                "read from one member",
+                "read from the memory of one config service, whose cache was turned on",
+                1,
+                ConfigurationServers::apolloVersion,
+                Side.ofAlthing(ours),
+                new Side(theirs, true, false));
+    }
+
+    private static void release(int port) throws IOException {
+        try (var http = new LeanHttpClient(port, null, "")) {
+            for (String application : APPLICATIONS) {
+                String path =
+                        "/openapi/v1/envs/default/apps/" + application + "/clusters/default/namespaces/application";
+                for (String key : KEYS) {
+                    http.call("POST", path + "/items", "{\"key\":\"" + key + "\",\"value\":\"" + VALUE + "\"}");
+                }
+                http.call("POST", path + "/releases", "{\"releaseTitle\":\"bench\"}");
+            }
+        }
+    }
+
+    private static TurnFigures read(BenchCluster cluster, int port, LoadMeter meter) throws IOException {
+        return BlockingClient.measure(cluster, meter, CONNECTIONS, client -> {
+            var http = new LeanHttpClient(port, null, "");
+            String path = "/configs/" + APPLICATIONS.get(client % APPLICATIONS.size()) + "/default/application";
+            BlockingClient.Request request = _ -> {
+                String response = http.call("GET", path, "");
+                if (!response.contains(ITEMS)) {
+                    throw new IOException("a response lacks the released items: " + response);
+                }
+            };
+            return new BlockingClient(request, http);
+        });
+    }
+
+    private static int port(BenchCluster cluster) {
+        return ComparedPairs.ports(cluster).getFirst();
+    }
+
+    private static List<String> names(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+    }
+
+    private static String randomText(int length) {
+        byte[] bytes = new byte[length / 2];
+        ThreadLocalRandom.current().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+}
