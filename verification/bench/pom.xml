@@ -91,6 +91,21 @@
       <artifactId>mariadb-java-client</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>org.apache.seata</groupId>
+      <artifactId>seata-serializer-seata</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.seata</groupId>
+      <artifactId>seata-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.seata</groupId>
+      <artifactId>seata-common</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- A system to compare with: its client, and its server, which runs in a process of its own. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>

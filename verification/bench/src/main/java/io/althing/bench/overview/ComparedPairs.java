@@ -74,6 +74,8 @@ final class ComparedPairs {
                 kafka(messages, true),
                 kafka(messages, false),
                 rocketMq(),
+                ApplicationPairs.seata(althing(), peers),
+                ApplicationPairs.ray(althing()),
                 kubernetes());
     }
 

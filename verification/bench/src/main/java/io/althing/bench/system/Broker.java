@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A message broker whose jars Maven downloads. Only trials with messages use it.
+/// A broker of messages or transactions whose jars Maven downloads. It has no workloads with keys.
 abstract class Broker implements ComparedSystem {
     private static final Pattern VERSION = Pattern.compile("<version>([0-9.]+)</version>");
     private static final int CONNECT_MILLIS = 1_000;
@@ -71,7 +71,7 @@ abstract class Broker implements ComparedSystem {
                 api(),
                 folder,
                 (endpoint, _, _) -> {
-                    throw new IOException(name() + " has only messages, not " + endpoint);
+                    throw new IOException(name() + " has no keys at " + endpoint);
                 },
                 Broker::accepts);
     }

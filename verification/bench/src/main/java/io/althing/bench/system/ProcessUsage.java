@@ -18,7 +18,7 @@ public record ProcessUsage(long cpuNanos, long residentBytes, long writtenBytes)
     private static final int USER_TICKS = 11;
     private static final int SYSTEM_TICKS = 12;
 
-    static ProcessUsage of(long pid) throws IOException {
+    public static ProcessUsage of(long pid) throws IOException {
         Path process = Path.of("/proc", Long.toString(pid));
         String stat = Files.readString(process.resolve("stat"));
         // The name in parentheses may contain any character, so fields are counted from its end.
@@ -39,7 +39,7 @@ public record ProcessUsage(long cpuNanos, long residentBytes, long writtenBytes)
         throw new IOException("no " + name + " in " + file);
     }
 
-    ProcessUsage plus(ProcessUsage other) {
+    public ProcessUsage plus(ProcessUsage other) {
         return new ProcessUsage(
                 cpuNanos + other.cpuNanos, residentBytes + other.residentBytes, writtenBytes + other.writtenBytes);
     }

@@ -29,13 +29,19 @@ public final class RayComparison {
 
     private RayComparison(Path folder, String millis) throws IOException {
         this.folder = folder;
-        this.code = folder.resolve("code");
+        this.code = writeCode(folder);
         this.millis = millis;
+    }
+
+    /// Returns a new folder within this one that has the class of the driver.
+    static Path writeCode(Path folder) throws IOException {
+        Path code = folder.resolve("code");
         String name = TaskDriver.class.getName().replace('.', '/') + ".class";
         Files.createDirectories(code.resolve(name).getParent());
         try (InputStream in = Objects.requireNonNull(TaskDriver.class.getResourceAsStream("/" + name))) {
             Files.copy(in, code.resolve(name));
         }
+        return code;
     }
 
     /// @param arguments none, or `--millis N` for the time of each measurement

@@ -15,6 +15,7 @@ public final class TaskDriver {
     static final String MARK = "figure\t";
 
     static final String FIRST_RESULT = "Ray.init() to the first result, ms";
+    static final String BATCHES = "batches";
 
     private static final int BATCH = 1_000;
     private static final int MIB = 1 << 20;
@@ -33,8 +34,12 @@ public final class TaskDriver {
     }
 
     /// @param arguments the milliseconds of each measurement, and of the warm-up before it; 0 to
-    ///     measure only the start
+    ///     measure only the start. Or [#BATCHES] and their size, to call an actor without an end
     public static void main(String[] arguments) {
+        if (arguments[0].equals(BATCHES)) {
+            printBatches(Integer.parseInt(arguments[1]));
+            return;
+        }
         long nanos = Long.parseLong(arguments[0]) * 1_000_000;
         long begun = System.nanoTime();
         Ray.init();
@@ -49,14 +54,32 @@ public final class TaskDriver {
         Ray.shutdown();
     }
 
+    /// Prints the nanoseconds of each batch, for as long as the output is read.
+    private static void printBatches(int size) {
+        Ray.init();
+        ActorHandle<TaskDriver> actor = Ray.actor(TaskDriver::new).remote();
+        Supplier<ObjectRef<Integer>> call =
+                () -> actor.task(TaskDriver::increment).remote();
+        batch(1, call);
+        System.out.println(MARK + FIRST_RESULT);
+        while (!System.out.checkError()) {
+            long begun = System.nanoTime();
+            batch(size, call);
+            System.out.println(MARK + (System.nanoTime() - begun));
+        }
+        Ray.shutdown();
+    }
+
+    private static void batch(int size, Supplier<ObjectRef<Integer>> call) {
+        List<ObjectRef<Integer>> results = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            results.add(call.get());
+        }
+        Ray.get(results);
+    }
+
     private static void measure(String what, long nanos, Supplier<ObjectRef<Integer>> call) {
-        List<Long> batches = durations(nanos, () -> {
-            List<ObjectRef<Integer>> results = new ArrayList<>();
-            for (int i = 0; i < BATCH; i++) {
-                results.add(call.get());
-            }
-            Ray.get(results);
-        });
+        List<Long> batches = durations(nanos, () -> batch(BATCH, call));
         long totalNanos = batches.stream().mapToLong(Long::longValue).sum();
         print(what + "s per second", 1e9 * BATCH * batches.size() / totalNanos);
         List<Long> single = durations(nanos / 2, () -> call.get().get());
