@@ -31,12 +31,9 @@ final class OverviewPage {
             - **Warm** is the last %5$s s of a turn of %6$s s. Consul, Redis and kube-apiserver do not compile code
               while they run, so their warm part is the second %4$s s.
             - CPU time and resident memory are the sums of all processes of a system. The memory is that at the end.
-              Kafka and ZooKeeper have their default heap of 1 GB, and Althing the JVM's default.
+              Kafka and ZooKeeper have their default heap of 1 GB, and Seata 2 GB. Althing, Nacos and Apollo
+              have the JVM's default.
             - With few cores, JVMs may still be compiling at the end of a turn.
-            """;
-    private static final String NOT_STARTED = """
-            - Nacos, Apollo and Seata: the benchmark cannot start their servers.
-            - Ray: its load is a program of its own, which `./althing bench tasks` runs on both.
             """;
 
     private final String command;
@@ -128,7 +125,9 @@ final class OverviewPage {
             ComparedPair pair = row.pair();
             text.append(line(pair.title(), pair.load(), pair.ourGuarantee(), pair.guarantee()));
         }
-        text.append("\n## Not measured\n\n").append(missing).append(NOT_STARTED);
+        if (!missing.isEmpty()) {
+            text.append("\n## Not measured\n\n").append(missing);
+        }
         Files.createDirectories(file.resolveSibling("."));
         Files.writeString(file.resolveSibling(chart), RatioChart.svg(rows));
         Files.writeString(file, text);

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 
 /// `./althing bench`: measures one row after the other. The page is written anew after each.
 public final class OverviewRun {
-    /// As many as fit into 20 minutes on two cores.
+    /// All but those whose servers open a port on all interfaces, without authentication.
     private static final String DEFAULT_ROWS =
-            "etcd,zookeeper,consul,redis,redis-unsynced,kafka,kafka-unsynced,kubernetes";
+            "etcd,zookeeper,consul,apollo,redis,redis-unsynced,kafka,kafka-unsynced,ray,kubernetes";
 
     private static final int FULL_SECONDS = 90;
 
