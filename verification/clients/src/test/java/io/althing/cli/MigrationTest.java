@@ -139,6 +139,11 @@ class MigrationTest {
             assertThat(out(running + " --replace")).contains("wrote 1 items");
             althing.access().enable().await();
         }
+        annReadsWithHerOldPassword();
+    }
+
+    /// Turns authentication off again, for the other tests.
+    private static void annReadsWithHerOldPassword() {
         try (Althing ann = cluster.connect(AlthingOptions.defaults().login("ann", "secret"));
                 Althing root = cluster.connect(AlthingOptions.defaults().login("root", "secret"))) {
             try {
