@@ -17,21 +17,12 @@
 
   <!-- In order of dependency: a module may use only those above it. -->
   <modules>
-    <module>verification/suite</module>
     <module>api</module>
-    <module>clients/java</module>
-    <module>formats/hcl</module>
-    <module>formats/terraform-plugin</module>
-    <module>clients/stacks</module>
-    <module>clients/tasks</module>
-    <module>clients/cli</module>
-    <module>clients/kafka</module>
-    <module>formats/bolt</module>
-    <module>core/raft</module>
-    <module>core/journal</module>
-    <module>core/store</module>
-    <module>core/gossip</module>
-    <module>core/node</module>
+    <module>formats</module>
+    <module>core</module>
+    <module>sdk/java</module>
+    <module>sdk/tasks</module>
+    <module>sdk/kafka</module>
     <module>platform</module>
     <module>features/coordination</module>
     <module>features/zookeeper</module>
@@ -45,51 +36,40 @@
     <module>features/redis</module>
     <module>features/stacks</module>
     <module>features/keys</module>
-    <module>backup</module>
-    <module>verification/simulation</module>
-    <module>formats/etcd-snapshot</module>
     <module>protocols/etcd</module>
-    <module>verification/native-api</module>
     <module>protocols/zookeeper</module>
     <module>protocols/consul</module>
     <module>protocols/dns</module>
     <module>protocols/apollo</module>
     <module>protocols/nacos</module>
     <module>protocols/seata</module>
-    <module>protocols/rocketmq-api</module>
     <module>protocols/rocketmq</module>
     <module>protocols/kubernetes</module>
     <module>protocols/redis</module>
     <module>protocols/terraform</module>
-    <module>lab</module>
-    <module>clients/agent</module>
-    <module>clients/console</module>
-    <module>server</module>
+    <module>programs/stacks</module>
+    <module>programs/ctl</module>
+    <module>programs/console</module>
+    <module>programs/server</module>
+    <module>verification/simulation</module>
     <module>verification/testkit</module>
-    <module>verification/zookeeper</module>
-    <module>verification/consul</module>
-    <module>verification/apollo</module>
-    <module>verification/nacos</module>
-    <module>verification/seata</module>
-    <module>verification/rocketmq</module>
-    <module>verification/kubernetes</module>
-    <module>verification/redis</module>
-    <module>verification/terraform</module>
-    <module>clients/kotlin</module>
+    <module>sdk/kotlin</module>
+    <module>sdk/spring/boot</module>
+    <module>sdk/spring/starter</module>
     <module>examples</module>
     <module>examples/todo</module>
-    <module>verification/tasks</module>
-    <module>clients/spring/boot</module>
-    <module>clients/spring/starter</module>
+    <module>examples/spring</module>
+    <module>verification/integration</module>
+    <module>verification/integration-zookeeper</module>
+    <module>verification/integration-consul</module>
+    <module>verification/integration-seata</module>
+    <module>verification/integration-rocketmq</module>
     <module>build/bom</module>
-    <module>build/repository</module>
-    <module>clients/spring/example</module>
+    <module>build</module>
     <module>verification/bench</module>
     <module>verification/chaos</module>
     <module>examples/transfer</module>
     <module>examples/demo</module>
-    <module>verification/clients</module>
-    <module>verification/fuzz</module>
     <module>verification/architecture</module>
     <module>verification/acceptance</module>
   </modules>
@@ -146,6 +126,7 @@
     <transcripts.rewrite>false</transcripts.rewrite>
     <!-- JVMs that run the test classes of a module side by side: more than one where they mostly wait. -->
     <tests.forks>1</tests.forks>
+    <javac.lint>-Xlint:all,-processing,-classfile,-serial,-this-escape,-requires-automatic,-options</javac.lint>
     <!-- Most tests end before the second JIT compiler has paid for itself. -->
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
     <jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.access>
@@ -191,27 +172,12 @@
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-format-bolt</artifactId>
+        <artifactId>althing-formats</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-raft</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-journal</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-store</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-gossip</artifactId>
+        <artifactId>althing-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -251,22 +217,7 @@
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-node</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-backup</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
         <artifactId>althing-simulation</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-format-etcd-snapshot</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -311,11 +262,6 @@
       </dependency>
       <dependency>
         <groupId>io.althing</groupId>
-        <artifactId>althing-rocketmq-api</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
         <artifactId>althing-protocol-rocketmq</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -337,16 +283,6 @@
       <dependency>
         <groupId>io.althing</groupId>
         <artifactId>althing-protocol-redis</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-hcl</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-terraform-plugin</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -377,16 +313,6 @@
       <dependency>
         <groupId>io.althing</groupId>
         <artifactId>althing-protocol-terraform</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-lab</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.althing</groupId>
-        <artifactId>althing-agent</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -899,6 +825,11 @@
           <version>3.11.0</version>
         </plugin>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.1</version>
+        </plugin>
+        <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.1.0</version>
         </plugin>
@@ -931,40 +862,10 @@
           <configuration>
             <parameters>true</parameters>
             <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xlint:all,-processing,-classfile,-serial,-this-escape,-requires-automatic,-options</arg>
+              <arg>${javac.lint}</arg>
               <arg>-Werror</arg>
-              <!-- A short list as errors, the rest off; widen it when a check has earned its place. -->
-              <arg>-Xplugin:ErrorProne -XepDisableAllChecks -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ReferenceEquality:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:EqualsHashCode:ERROR -Xep:ArrayEquals:ERROR -Xep:ArrayHashCode:ERROR -Xep:ArrayToString:ERROR -Xep:SelfAssignment:ERROR -Xep:ReturnValueIgnored:ERROR -Xep:Finally:ERROR -Xep:NonAtomicVolatileUpdate:ERROR</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <!-- Tests put nulls where they must not be on purpose, and read what they know is there. -->
-                <compilerArgs combine.self="override">
-                  <arg>-Xlint:all,-processing,-classfile,-serial,-this-escape,-requires-automatic,-options</arg>
-                  <arg>-Werror</arg>
-                </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -985,22 +886,17 @@
           <configuration>
             <java>
               <includes>
-                <include>src/*/java/**/*.java</include>
+                <include>**/src/*/java/**/*.java</include>
               </includes>
+              <excludes>
+                <exclude>**/target/**</exclude>
+              </excludes>
               <palantirJavaFormat>
                 <version>${palantir.version}</version>
                 <formatJavadoc>false</formatJavadoc>
               </palantirJavaFormat>
             </java>
           </configuration>
-          <executions>
-            <execution>
-              <goals>
-                <goal>check</goal>
-              </goals>
-              <phase>verify</phase>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
@@ -1035,10 +931,59 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
       </plugin>
+      <!-- Formats the sources of all modules at once, so it is called with -N. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
+        <inherited>false</inherited>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Static analysis of the main sources. It doubles the time of a build, so `./althing up` leaves it to `./althing test`. -->
+    <profile>
+      <id>analysis</id>
+      <activation>
+        <property>
+          <name>!analysis.skip</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs>
+                    <arg>${javac.lint}</arg>
+                    <arg>-Werror</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <!-- A short list as errors, the rest off; widen it when a check has earned its place. -->
+                    <arg>-Xplugin:ErrorProne -XepDisableAllChecks -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ReferenceEquality:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:EqualsHashCode:ERROR -Xep:ArrayEquals:ERROR -Xep:ArrayHashCode:ERROR -Xep:ArrayToString:ERROR -Xep:SelfAssignment:ERROR -Xep:ReturnValueIgnored:ERROR -Xep:Finally:ERROR -Xep:NonAtomicVolatileUpdate:ERROR</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${errorprone.version}</version>
+                    </path>
+                    <path>
+                      <groupId>com.uber.nullaway</groupId>
+                      <artifactId>nullaway</artifactId>
+                      <version>${nullaway.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -6,7 +6,7 @@ bench_jar=$root/verification/bench/target/bench/bench.jar
 simulation_jar=$root/verification/simulation/target/simulation/simulation.jar
 chaos_jar=$root/verification/chaos/target/chaos/chaos.jar
 examples_jar=$root/examples/target/examples/examples.jar
-spring_jar=$root/clients/spring/example/target/example/example.jar
+spring_jar=$root/examples/spring/target/example/example.jar
 transfer_jar=$root/examples/transfer/target/transfer/transfer.jar
 demo_jar=$root/examples/demo/target/demo/demo.jar
 databases=$root/target/databases
@@ -46,7 +46,7 @@ need_maven() {
 
 # The console and the docs are built again only when their sources change; only that needs Node.js.
 need_node() {
-    [ ! -f "$root/clients/console/target/docs/files.txt" ] || return 0
+    [ ! -f "$root/programs/console/target/docs/files.txt" ] || return 0
     # Compares major and minor version as one number: 20.19 is 2019.
     node_version=$(node --version 2>/dev/null | sed -n 's/^v\([0-9]*\)\.\([0-9]*\)\..*/\1 \2/p')
     # shellcheck disable=SC2086
@@ -60,7 +60,7 @@ need_node() {
 # Folders are compared too, as only they show deleted files.
 is_build_current() {
     [ -f "$jar" ] && [ -f "$built_stamp" ] || return 1
-    [ -z "$(cd "$root" && find pom.xml api core platform features protocols formats backup server clients/agent clients/tasks clients/java clients/cli clients/console \
+    [ -z "$(cd "$root" && find pom.xml api core platform features protocols formats programs sdk/tasks sdk/java \
         docs ./*.md ops/README.md examples/README.md \
         -type d \( -name target -o -name node_modules -o -path '*/src/test' \) -prune -o -newer "$built_stamp" \
         \( -name pom.xml -o -name package-lock.json -o -name vite.config.ts -o -name generate-api.mjs -o -path '*/src/main/*' \
@@ -112,7 +112,7 @@ package_with_program() {
 
 build_demo() {
     build_program
-    package_if_changed 'the demo' "$demo_jar" examples/demo api clients/java clients/cli
+    package_if_changed 'the demo' "$demo_jar" examples/demo api sdk/java programs/ctl
     demo_class_path=$demo_jar:$(cat "${demo_jar%/*}/class-path")
 }
 
@@ -158,11 +158,11 @@ pack() {
         && cp -p "$jar" "$program/ctl.jar" "$program/ctl-libraries.jar" "$program/tasks.classpath" "$demo_jar" "$jvm_options_file" "$folder/" \
         && ln "$program"/lib/*.jar "$folder/lib/" \
         && "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
-            "$root/verification/suite/src/main/java/io/althing/suite/NativeLibraries.java" "$platform" "$folder" \
+            "$root/build/src/main/java/io/althing/build/NativeLibraries.java" "$platform" "$folder" \
         && version >"$folder/VERSION" \
         && (aot_cache='' && exec_jar "$brief" ctl completion bash) >"$folder/completion/althing.sh" \
         && "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
-            "$root/verification/suite/src/main/java/io/althing/suite/LicenseNotices.java" "$root/server/target/libraries" >"$folder/NOTICES" \
+            "$root/build/src/main/java/io/althing/build/LicenseNotices.java" "$root/programs/server/target/libraries" >"$folder/NOTICES" \
         && tar -C "$root/target" -czf "$folder.tar.gz" "$name"
 }
 
@@ -171,7 +171,7 @@ install_artifacts() {
     find_jdk
     # Maven expands the location of the local repository, which can be configured in several ways.
     # shellcheck disable=SC2016
-    package 'the published modules' build/repository '-Dinstall.folder=${settings.localRepository}'
+    package 'the published modules' build '-Dinstall.folder=${settings.localRepository}'
     echo "Installed version $(version) of the SDK, the testkit and the Spring Boot starter; docs/use/java-sdk.md shows how to depend on them."
 }
 
@@ -181,24 +181,24 @@ run_tests() {
     need_node
     say "Testing with JDK $(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release") in $JAVA_HOME"
     cd "$root" || exit 1
-    exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC verification/suite/src/main/java/io/althing/suite/TestCommand.java "$@"
+    exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC build/src/main/java/io/althing/build/TestCommand.java "$@"
 }
 
 bench() {
     find_jdk
-    package_with_program 'the benchmark' "$bench_jar" verification/bench verification/testkit clients/java
+    package_with_program 'the benchmark' "$bench_jar" verification/bench verification/testkit sdk/java
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:InlineSmallCode=500 -Dio.netty.leakDetection.level=disabled -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" "-Dalthing.sources=$root" -jar "$bench_jar" "$@"
 }
 
 sim() {
     find_jdk
-    package_if_changed 'the simulator' "$simulation_jar" verification/simulation api core platform features clients/tasks
+    package_if_changed 'the simulator' "$simulation_jar" verification/simulation api core platform features sdk/tasks
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -XX:+UseParallelGC "-Dalthing.sources=$root" -jar "$simulation_jar" "$@"
 }
 
 chaos() {
     find_jdk
-    package_with_program 'the chaos driver' "$chaos_jar" verification/chaos api core platform features clients/java verification/simulation verification/testkit
+    package_with_program 'the chaos driver' "$chaos_jar" verification/chaos api core platform features sdk/java verification/simulation verification/testkit
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx2g -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" -jar "$chaos_jar" "$@"
 }
 
@@ -221,14 +221,14 @@ fuzz() {
     package 'the fuzzers' verification/fuzz
     say "Fuzzing with $fuzzers for $minutes min each, from seed $seed ..."
     cd "$root" || exit 1
-    exec mvn -q -B -Dspotless.check.skip=true -pl verification/fuzz -am test "-Dtest=$fuzzers" \
+    exec mvn -q -B -Dspotless.check.skip=true -pl verification/integration -am test "-Dtest=$fuzzers" \
         -Dsurefire.failIfNoSpecifiedTests=false -Dtests.jit= \
         "-Dalthing.fuzz.minutes=$minutes" "-Dalthing.fuzz.seed=$seed"
 }
 
 spring_example() {
     find_jdk
-    package_if_changed 'the example' "$spring_jar" clients/spring/example api clients/java clients/spring
+    package_if_changed 'the example' "$spring_jar" examples/spring api sdk/java sdk/spring
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$spring_jar" io.althing.spring.example.ReportsApplication "$@"
 }
 
@@ -263,7 +263,7 @@ find_databases() {
 transfer_example() {
     find_jdk
     find_databases
-    package_with_program 'the example' "$transfer_jar" examples/transfer api clients/java verification/testkit verification/chaos
+    package_with_program 'the example' "$transfer_jar" examples/transfer api sdk/java verification/testkit verification/chaos
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx512m -Dslf4j.internal.verbosity=ERROR "-Dalthing.program=$program" -jar "$transfer_jar" "$@"
 }
 
@@ -282,7 +282,7 @@ example() {
     esac
     shift
     find_jdk
-    package_if_changed 'the examples' "$examples_jar" examples api clients/java clients/tasks
+    package_if_changed 'the examples' "$examples_jar" examples api sdk/java sdk/tasks
     exec "$JAVA_HOME/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$examples_jar" "io.althing.examples.$example" "$@"
 }
 

@@ -17,7 +17,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-node</artifactId>
+      <artifactId>althing-core</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.re2j</groupId>

@@ -6,14 +6,14 @@ COPY --from=node /usr/local/lib/node_modules /usr/local/lib/node_modules
 RUN ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm
 WORKDIR /source
 COPY . .
-RUN mvn -q -B -DskipTests -Dspotless.check.skip=true -pl server -am package \
- && java verification/suite/src/main/java/io/althing/suite/NativeLibraries.java "linux-$(uname -m)" server/target/althing
+RUN mvn -q -B -DskipTests -Dspotless.check.skip=true -pl programs/server -am package \
+ && java build/src/main/java/io/althing/build/NativeLibraries.java "linux-$(uname -m)" programs/server/target/althing
 
 FROM eclipse-temurin:25-jre
 RUN groupadd --system --gid 10001 althing \
  && useradd --system --uid 10001 --gid althing --home-dir /var/lib/althing --shell /usr/sbin/nologin althing \
  && install -d -o althing -g althing -m 0700 /var/lib/althing /var/backups/althing
-COPY --from=build /source/server/target/althing /opt/althing
+COPY --from=build /source/programs/server/target/althing /opt/althing
 # The ahead-of-time cache halves the time of a start. It fits only the JVM that makes it.
 RUN java @/opt/althing/jvm.options -Xmx1g -XX:AOTCacheOutput=/opt/althing/althing.aot -jar /opt/althing/althing.jar train
 COPY --chmod=0755 ops/docker/healthcheck /opt/althing/healthcheck

@@ -21,7 +21,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-hcl</artifactId>
+      <artifactId>althing-formats</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>

@@ -21,7 +21,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-format-etcd-snapshot</artifactId>
+      <artifactId>althing-formats</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>

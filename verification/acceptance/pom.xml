@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Files outside of this module that its tests read. -->
-    <tests.read>althing build verification/suite ops docs/start docs/use/java-sdk.md</tests.read>
+    <tests.read>althing build ops docs/start docs/use/java-sdk.md</tests.read>
     <skipTests>false</skipTests>
     <tests.forks>3</tests.forks>
   </properties>
@@ -54,9 +54,8 @@
     <dependency>
       <!-- the repository for other projects; listed so that it is built before, but not on the class path -->
       <groupId>io.althing</groupId>
-      <artifactId>althing-repository</artifactId>
+      <artifactId>althing-build</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -108,6 +107,28 @@
 
   <build>
     <plugins>
+      <!-- Tests of one feature, protocol or program are in its folder. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-sources</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../../core/backup/src/acceptance/java</source>
+                <source>../../features/registry/src/acceptance/java</source>
+                <source>../../features/transactions/src/acceptance/java</source>
+                <source>../../programs/console/src/acceptance/java</source>
+                <source>../../protocols/etcd/src/acceptance/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- With the ahead-of-time cache, processes start in half the time. This build has just made the program, so
            the launcher need not build it again. -->
       <plugin>
@@ -122,7 +143,7 @@
             <configuration>
               <skip>${skipTests}</skip>
               <target>
-                <touch file="${project.basedir}/../../server/target/althing/.built"/>
+                <touch file="${project.basedir}/../../programs/server/target/althing/.built"/>
                 <exec executable="${project.basedir}/../../althing" failonerror="true">
                   <arg value="build"/>
                 </exec>
@@ -135,7 +156,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <althing.program>${project.basedir}/../../server/target/althing</althing.program>
+            <althing.program>${project.basedir}/../../programs/server/target/althing</althing.program>
             <maven.libraries>${settings.localRepository}</maven.libraries>
             <!-- With a prefix, because surefire accepts only text and a property alone is a boolean. -->
             <maven.settings>offline=${settings.offline}</maven.settings>

@@ -14,7 +14,7 @@
     <!-- Files outside of this module that its tests read. -->
     <tests.read>althing build docs ops README.md README.zh.md ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md
       SECURITY.md
-      api backup clients core examples features formats platform protocols server verification</tests.read>
+      api core examples features formats platform programs protocols sdk verification</tests.read>
   </properties>
 
   <dependencies>

@@ -65,11 +65,7 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-gossip</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.althing</groupId>
-      <artifactId>althing-node</artifactId>
+      <artifactId>althing-core</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -8,7 +8,7 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <!-- Clusters in this process, for tests. Its own tests are in verification/clients: the modules that use this one do
+  <!-- Clusters in this process, for tests. Its own tests are in verification/integration: the modules that use this one do
        not wait for them. -->
   <artifactId>althing-testkit</artifactId>
 

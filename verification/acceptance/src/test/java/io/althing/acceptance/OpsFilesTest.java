@@ -158,7 +158,7 @@ class OpsFilesTest {
         assertThat(flags).hasSize(2);
         ServerConfig.of(flags);
         for (String copied :
-                List.of("ops/docker/healthcheck", "ops/docker/ctl", "server/src/main/launch/jvm.options")) {
+                List.of("ops/docker/healthcheck", "ops/docker/ctl", "programs/server/src/main/launch/jvm.options")) {
             assertThat(ROOT.resolve(copied)).exists();
         }
     }

@@ -88,7 +88,6 @@ class ArchitectureRulesTest {
                 Map.entry("node", "raft journal store"),
                 Map.entry("backup", "raft journal store node"),
                 Map.entry("format.bolt", ""),
-                Map.entry("format.snapshot", "format.bolt store node"),
                 Map.entry("platform", "raft store node api"),
                 Map.entry("feature.coordination", BELOW_FEATURES),
                 Map.entry("feature.zookeeper", BELOW_FEATURES),
@@ -103,7 +102,7 @@ class ArchitectureRulesTest {
                 Map.entry("feature.tasks", BELOW_FEATURES),
                 Map.entry("feature.keys", BELOW_FEATURES + " feature.messaging"),
                 Map.entry("protocol.terraform", BELOW_FEATURES + " feature.stacks"),
-                Map.entry("protocol.etcd", BELOW_FEATURES + " feature.coordination format.snapshot"),
+                Map.entry("protocol.etcd", BELOW_FEATURES + " feature.coordination format.bolt"),
                 Map.entry("protocol.zookeeper", BELOW_FEATURES + " feature.zookeeper"),
                 Map.entry("protocol.consul", BELOW_FEATURES + " feature.registry feature.consul format.hcl"),
                 Map.entry("protocol.dns", BELOW_FEATURES + " protocol.consul feature.registry feature.consul"),
@@ -116,7 +115,7 @@ class ArchitectureRulesTest {
                 Map.entry("protocol.redis", BELOW_FEATURES + " feature.redis"),
                 Map.entry(
                         "server",
-                        BELOW_FEATURES + " protocol.etcd agent format.snapshot backup journal cli client lab"),
+                        BELOW_FEATURES + " protocol.etcd agent backup journal cli client lab"),
                 Map.entry("lab", "raft gossip store"),
                 Map.entry("api", ""),
                 Map.entry("client", "api"),
@@ -515,7 +514,7 @@ class ArchitectureRulesTest {
                         "io.althing.examples..",
                         "io.althing.example.demo",
                         "io.althing.example.transfer..",
-                        "io.althing.suite..")
+                        "io.althing.build..")
                 .and()
                 .doNotHaveFullyQualifiedName("io.althing.server.StandardStreams")
                 .and()

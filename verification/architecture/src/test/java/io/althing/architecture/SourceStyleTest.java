@@ -58,7 +58,7 @@ class SourceStyleTest {
         List<String> findings = new ArrayList<>();
         for (Path file : files(".java")) {
             List<String> lines = Files.readAllLines(file);
-            boolean isTest = file.toString().contains("/src/test/");
+            boolean isTest = file.toString().matches(".*/src/(test|integration|acceptance)/.*");
             if (lines.size() > FILE_LINES_MAX && !isTest) {
                 findings.add(at(file, 0) + lines.size() + " lines; split it");
             }

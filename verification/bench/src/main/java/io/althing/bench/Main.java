@@ -129,7 +129,7 @@ public final class Main {
     }
 
     private static Path program() {
-        return Path.of(System.getProperty("althing.program", "server/target/althing"));
+        return Path.of(System.getProperty("althing.program", "programs/server/target/althing"));
     }
 
     private static Path peerSources() {
@@ -144,7 +144,7 @@ public final class Main {
                         .run(program());
             } else if (flag.equals("--locks")) {
                 new LockComparison(folder, WARM_UP, MEASURED, System.out::println)
-                        .run(Path.of(System.getProperty("althing.program", "server/target/althing")));
+                        .run(Path.of(System.getProperty("althing.program", "programs/server/target/althing")));
             } else {
                 // The members of this comparison run in this process.
                 LOGS.setLevel(Level.OFF);

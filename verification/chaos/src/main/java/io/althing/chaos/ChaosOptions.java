@@ -42,7 +42,7 @@ public record ChaosOptions(
               --election-timeout MS  election timeout of the members (default 1000)
               --failovers N          measure failovers: N kills of the leader, N leadership transfers and N/20 rolling
                                                             restarts, one after the other
-              --upgrade-from FOLDER  members run the program built there (server/target/althing of another version)
+              --upgrade-from FOLDER  members run the program built there (that of another checkout)
                                      until a rolling restart brings this one
 
             loads:

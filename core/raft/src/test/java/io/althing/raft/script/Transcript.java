@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// A file consists of blocks separated by blank lines: commands and comments, `----`, and the
 /// expected output.
 public final class Transcript {
-    static final Path ROOT = Path.of("src/test/transcripts");
+    static final Path ROOT = Path.of("raft/src/test/transcripts");
     private static final String RULE = "----";
 
     private final StringBuilder out = new StringBuilder();

@@ -1,6 +1,6 @@
 package io.althing.protocol.etcd;
 
-import io.althing.format.snapshot.SnapshotWriter;
+import io.althing.protocol.etcd.snapshot.SnapshotWriter;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.grpc.GrpcErrors;

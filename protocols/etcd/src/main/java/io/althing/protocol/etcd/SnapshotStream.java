@@ -1,7 +1,7 @@
 package io.althing.protocol.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.althing.format.snapshot.SnapshotFile;
+import io.althing.protocol.etcd.snapshot.SnapshotFile;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.etcd.jetcd.api.SnapshotResponse;

@@ -3,9 +3,9 @@ package io.althing.protocol.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.format.snapshot.SnapshotFile;
-import io.althing.format.snapshot.SnapshotReader;
-import io.althing.format.snapshot.SnapshotSummary;
+import io.althing.protocol.etcd.snapshot.SnapshotFile;
+import io.althing.protocol.etcd.snapshot.SnapshotReader;
+import io.althing.protocol.etcd.snapshot.SnapshotSummary;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolOptions;
 import io.althing.platform.SoloMember;

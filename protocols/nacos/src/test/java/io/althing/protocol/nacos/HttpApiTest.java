@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/// What scripts do with Nacos' HTTP API. Its Java clients are tested in `verification/nacos`.
+/// What scripts do with Nacos' HTTP API. Its Java clients are tested in `protocols/nacos/src/integration`.
 class HttpApiTest {
     private static final HttpFixture NACOS = new HttpFixture();
 

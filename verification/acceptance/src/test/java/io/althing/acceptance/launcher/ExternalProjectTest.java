@@ -53,7 +53,7 @@ class ExternalProjectTest {
     private static void fill(SymlinkFolder repository, SymlinkFolder io) throws IOException {
         Path real = Path.of(System.getProperty("maven.libraries"));
         repository.addAllOf(real, Set.of("io"));
-        io.addAllOf(LauncherTest.CHECKOUT.resolve("build/repository/target/repository/io"), Set.of());
+        io.addAllOf(LauncherTest.CHECKOUT.resolve("build/target/repository/io"), Set.of());
         io.addAllOf(real.resolve("io"), Set.of());
     }
 

@@ -25,7 +25,7 @@ import java.util.zip.InflaterInputStream;
 /// The log of the newest golden data directory. It has each operation in a state in which it succeeds,
 /// which random requests reach too seldom.
 record GoldenLog(List<Entry> entries, List<Example> examples) {
-    private static final String FILE = "clients/src/test/resources/golden/level-" + FeatureLevel.NEWEST + ".golden";
+    private static final String FILE = "integration/src/test/resources/golden/level-" + FeatureLevel.NEWEST + ".golden";
 
     record Entry(long term, long index, long timeMillis, List<Command> commands) {}
 
@@ -57,7 +57,7 @@ record GoldenLog(List<Entry> entries, List<Example> examples) {
         return log;
     }
 
-    /// `PackedDirectory` in `verification/clients` writes this format.
+    /// `PackedDirectory` in `verification/integration` writes this format.
     private static void unpack(Path directory) throws IOException {
         Path file = Path.of(Files.exists(Path.of("verification")) ? "verification" : "..", FILE);
         List<String> parts = List.of(Files.readString(file).replace("\r", "").split("\nfile ", -1));

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 /// @param variable null, or the name under which later requests use a part of the response
 /// @param value finds that part
 record Example(String protocol, String request, String variable, String value) {
-    private static final String MATRIX = "clients/src/test/resources/access-matrix.txt";
+    private static final String MATRIX = "integration/src/test/resources/access-matrix.txt";
     private static final Pattern LINE = Pattern.compile("(?:\\([^)]+\\) )?(.*?)(?: => (\\w+)=(.*))?");
     private static final Pattern VARIABLE = Pattern.compile("\\$(\\w+)");
     private static final Pattern BYTES = Pattern.compile("<([^>]*)>");

@@ -36,7 +36,7 @@ public final class ServerProgram {
 
     /// The program that the property `althing.program` names.
     public static ServerProgram ofProperty() {
-        return in(Path.of(System.getProperty("althing.program", "server/target/althing")));
+        return in(Path.of(System.getProperty("althing.program", "programs/server/target/althing")));
     }
 
     /// The same program for processes that run for seconds; see [#shortLived(ProcessBuilder)].

@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
 import io.althing.api.v1.SessionNews;
-import io.althing.format.snapshot.SnapshotWriter;
+import io.althing.protocol.etcd.snapshot.SnapshotWriter;
 import io.althing.store.Store;
 import io.althing.store.auth.AuthState;
 import io.etcd.jetcd.api.AuthUserAddRequest;

@@ -1,0 +1,104 @@
+package io.althing.build;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Measures the time of a build from Maven's output.
+final class BuildTimes {
+    /// Example: `--- maven-surefire-plugin:3.6.0:test (default-test) @ althing-raft ---`.
+    private static final Pattern GOAL =
+            Pattern.compile("--- (?:maven-)?([\\w-]+?)(?:-maven)?(?:-plugin)?:[^:]+:(\\S+) \\((.+)\\) @ (\\S+) ---");
+
+    /// Example: `Tests run: 5, …, Skipped: 0, Time elapsed: 0.321 s -- in
+    /// io.althing.client.AskedTest`.
+    private static final Pattern CLASS = Pattern.compile("Tests run: .*, Time elapsed: ([\\d.]+) s .*-- in (\\S+)");
+
+    /// The check of the formatting is the last goal of a module. It prints this line at its end.
+    private static final String FORMATTED = "Spotless.Java is keeping";
+
+    private static final String FORMATTING = "spotless:check";
+
+    private record Running(String goal, long startNanos) {}
+
+    /// By module.
+    private final Map<String, Running> running = new HashMap<>();
+
+    private final Map<String, Duration> goals = new HashMap<>();
+    private final Map<String, Duration> classes = new HashMap<>();
+    private final Map<String, Duration> clusters = new HashMap<>();
+
+    void read(String line, long nowNanos) {
+        Matcher goal = GOAL.matcher(line);
+        Matcher testClass = CLASS.matcher(line);
+        if (goal.find()) {
+            boolean isDefault = goal.group(3).startsWith("default");
+            String name = goal.group(1) + ":" + goal.group(2) + (isDefault ? "" : " (" + goal.group(3) + ")");
+            end(goal.group(4), nowNanos);
+            running.put(goal.group(4), new Running(name, nowNanos));
+        } else if (testClass.find()) {
+            // The time of a nested class is part of that of its outer class.
+            if (!testClass.group(2).contains("$")) {
+                classes.merge(testClass.group(2), seconds(testClass.group(1)), Duration::plus);
+            }
+        } else if (line.contains(FORMATTED)) {
+            endFormatting(nowNanos);
+        }
+    }
+
+    /// @param line as the test kit's `ClusterStart` writes it, such as `2500 processes`
+    void readClusterStart(String line) {
+        String[] words = line.split(" ", 2);
+        clusters.merge(words[1], Duration.ofMillis(Long.parseLong(words[0])), Duration::plus);
+    }
+
+    /// The line names no module. Modules without Java files do not print it, so the latest start is the most
+    /// likely one; among the others the sum is the same for every choice.
+    private void endFormatting(long nowNanos) {
+        running.entrySet().stream()
+                .filter(each -> each.getValue().goal().equals(FORMATTING))
+                .max(Comparator.comparingLong(each -> each.getValue().startNanos()))
+                .ifPresent(latest -> end(latest.getKey(), nowNanos));
+    }
+
+    private void end(String module, long nowNanos) {
+        Running ended = running.remove(module);
+        if (ended != null) {
+            goals.merge(ended.goal(), Duration.ofNanos(nowNanos - ended.startNanos()), Duration::plus);
+        }
+    }
+
+    private static Duration seconds(String number) {
+        return Duration.ofMillis(Math.round(Double.parseDouble(number) * 1_000));
+    }
+
+    /// Returns the time of each goal, such as `compiler:testCompile`, summed over all modules. A
+    /// goal ends when the next one of its module begins. Maven does not print the end of a module
+    /// in a parallel build, so its last goal is counted only if that checks the formatting.
+    Map<String, Duration> goals() {
+        return goals;
+    }
+
+    /// Returns the time of each test class, by its simple name, or with its package if several have that.
+    Map<String, Duration> classes() {
+        Map<String, Long> counts =
+                classes.keySet().stream().collect(Collectors.groupingBy(BuildTimes::simpleName, Collectors.counting()));
+        Map<String, Duration> named = new HashMap<>();
+        classes.forEach((name, time) ->
+                named.put(counts.getOrDefault(simpleName(name), 0L) == 1 ? simpleName(name) : name, time));
+        return named;
+    }
+
+    private static String simpleName(String name) {
+        return name.substring(name.lastIndexOf('.') + 1);
+    }
+
+    /// Returns how long tests waited until their clusters served, by the kind of their members.
+    Map<String, Duration> clusters() {
+        return clusters;
+    }
+}

@@ -1,0 +1,102 @@
+package io.althing.build;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Collects the failed tests from Maven's output. Maven prints a failure when it happens, which in
+/// a parallel build can be thousands of lines before the end.
+final class FailedTests {
+    /// Example: `[ERROR] io.althing.QuorumTest.twoOfThree -- Time elapsed: 0.5 s <<< ERROR!`.
+    private static final Pattern FAILURE = Pattern.compile("\\[ERROR] (.+) -- Time elapsed: .* <<< \\w+!$");
+
+    private static final Pattern MAVEN = Pattern.compile("\\[(INFO|WARNING|ERROR)]");
+    private static final Pattern OWN_FRAME = Pattern.compile("\\s+at (\\S*/)?io\\.althing\\.");
+    private static final Pattern TEST_FRAME = Pattern.compile("Test\\.(java|kt):");
+
+    private static final int LINES_MAX = 60;
+    private static final int LINE_MAX = 300;
+    private static final int FAILURES_MAX = 10;
+    private static final int MESSAGE_LINES_MAX = 6;
+    private static final int FRAMES_MAX = 3;
+
+    private final List<Failure> failures = new ArrayList<>();
+    private int count;
+    private boolean isInFailure;
+
+    void read(String line) {
+        Matcher start = FAILURE.matcher(line);
+        if (start.find()) {
+            isInFailure = ++count <= FAILURES_MAX;
+            if (isInFailure) {
+                failures.add(new Failure(start.group(1)));
+            }
+        } else if (isInFailure) {
+            isInFailure = !MAVEN.matcher(line).lookingAt() && failures.getLast().read(line);
+        }
+    }
+
+    /// Returns the first failed tests, each with its messages, its causes and the first frames in
+    /// Althing's code; empty if none has failed.
+    String summary() {
+        if (count == 0) {
+            return "";
+        }
+        var text = new StringBuilder(
+                "Failed tests: %d%s%n".formatted(count, count > FAILURES_MAX ? ", of which the first follow" : ""));
+        for (Failure failure : failures) {
+            failure.lines.stream()
+                    .limit(LINES_MAX / failures.size())
+                    .forEach(line ->
+                            text.append("  %s%n".formatted(line.substring(0, Math.min(LINE_MAX, line.length())))));
+        }
+        return text.toString();
+    }
+
+    /// The name of a test and the lines of its stack trace that are worth showing.
+    private static final class Failure {
+        private final List<String> lines = new ArrayList<>();
+
+        // These describe the exception or cause that is being read.
+        private int messageLines;
+        private int frames;
+        private boolean hasFrames;
+        private boolean hasTestFrame;
+
+        Failure(String test) {
+            lines.add(test);
+        }
+
+        /// @return false if no further line is needed
+        boolean read(String line) {
+            String text = line.strip();
+            if (text.isEmpty()) {
+                // Messages contain empty lines; after the frames, one ends the stack trace.
+                return !hasFrames;
+            }
+            if (text.startsWith("Caused by: ") || text.startsWith("Suppressed: ")) {
+                messageLines = 0;
+                frames = 0;
+                hasFrames = false;
+                hasTestFrame = false;
+            }
+            if (line.startsWith("\t") && (text.startsWith("at ") || text.startsWith("... "))) {
+                hasFrames = true;
+                readFrame(line);
+            } else if (++messageLines <= MESSAGE_LINES_MAX) {
+                lines.add("  " + text);
+            }
+            return lines.size() < LINES_MAX;
+        }
+
+        /// The first frame in a test is kept however deep it is.
+        private void readFrame(String line) {
+            boolean isInTest = TEST_FRAME.matcher(line).find();
+            if (OWN_FRAME.matcher(line).lookingAt() && (++frames <= FRAMES_MAX || (isInTest && !hasTestFrame))) {
+                hasTestFrame |= isInTest;
+                lines.add("    " + line.strip());
+            }
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.althing.build;
+
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+/// Removes the native libraries of other platforms from the jars of a program. Each jar keeps its
+/// name, its other entries and its time, so manifests stay right, and so does the launcher's check
+/// of the ahead-of-time cache.
+public final class NativeLibraries {
+    private static final int MISUSED = 2;
+    private static final Pattern NATIVE = Pattern.compile(".*\\.(so|a|dll|dylib|jnilib)");
+
+    /// RocksDB, Snappy and Netty. The libraries of another project must be added to [#KEPT] first.
+    private static final Pattern KNOWN = Pattern.compile(
+            "librocksdbjni-.*|org/xerial/snappy/native/.*|META-INF/native/libnetty_transport_native_epoll_.*");
+
+    /// The entries that each platform needs.
+    private static final Map<String, Set<String>> KEPT = new TreeMap<>(Map.of(
+            "linux-x86_64", linux("linux64", "x86_64", "x86_64"),
+            "linux-x86_64-musl", linux("linux64-musl", "x86_64", "x86_64"),
+            "linux-aarch64", linux("linux-aarch64", "aarch64", "aarch_64"),
+            "linux-aarch64-musl", linux("linux-aarch64-musl", "aarch64", "aarch_64"),
+            "linux-ppc64le", linux("linux-ppc64le", "ppc64le", "ppcle_64"),
+            "linux-riscv64", linux("linux-riscv64", "riscv64", "riscv64"),
+            "linux-s390x", linux("linux-s390x", "s390x", "s390_64"),
+            "macos-x86_64", macos("x86_64", "x86_64"),
+            "macos-aarch64", macos("arm64", "aarch64")));
+
+    private NativeLibraries() {}
+
+    /// The parameters are the names that these projects have for the platform.
+    private static Set<String> linux(String rocksDb, String snappy, String netty) {
+        return Set.of(
+                "librocksdbjni-" + rocksDb + ".so",
+                "org/xerial/snappy/native/Linux/" + snappy + "/libsnappyjava.so",
+                "META-INF/native/libnetty_transport_native_epoll_" + netty + ".so");
+    }
+
+    private static Set<String> macos(String rocksDb, String snappy) {
+        return Set.of(
+                "librocksdbjni-osx-" + rocksDb + ".jnilib",
+                "org/xerial/snappy/native/Mac/" + snappy + "/libsnappyjava.dylib");
+    }
+
+    /// @param arguments a platform such as `linux-x86_64`, and the folder of the program
+    public static void main(String[] arguments) throws IOException {
+        try {
+            keepOnly(arguments[0], Path.of(arguments[1]));
+        } catch (IllegalArgumentException e) {
+            System.err.println("althing: " + e.getMessage());
+            System.exit(MISUSED);
+        }
+    }
+
+    /// Also names the platform in the file `PLATFORM`.
+    static void keepOnly(String platform, Path program) throws IOException {
+        Set<String> kept = KEPT.get(platform);
+        if (kept == null) {
+            throw new IllegalArgumentException(
+                    "there is no platform '" + platform + "'; choose one of " + String.join(", ", KEPT.keySet()));
+        }
+        List<Path> jars;
+        try (Stream<Path> files = Files.walk(program)) {
+            jars = files.filter(file -> file.toString().endsWith(".jar")).toList();
+        }
+        boolean hasStore = false;
+        for (Path jar : jars) {
+            List<String> libraries = libraries(jar);
+            hasStore |= libraries.stream().anyMatch(name -> kept.contains(name) && name.startsWith("librocksdbjni"));
+            remove(jar, libraries.stream().filter(name -> !kept.contains(name)).toList());
+        }
+        if (!hasStore) {
+            throw new IllegalArgumentException("no jar in " + program + " has RocksDB's library for " + platform);
+        }
+        Files.writeString(program.resolve("PLATFORM"), platform + "\n");
+    }
+
+    private static List<String> libraries(Path jar) throws IOException {
+        try (ZipFile file = new ZipFile(jar.toFile())) {
+            List<String> names = file.stream()
+                    .map(ZipEntry::getName)
+                    .filter(NATIVE.asMatchPredicate())
+                    .toList();
+            for (String name : names) {
+                if (!KNOWN.matcher(name).matches()) {
+                    throw new IllegalArgumentException(jar.getFileName() + " has the native library " + name
+                            + ", whose platform is unknown: add it to NativeLibraries.java");
+                }
+            }
+            return names;
+        }
+    }
+
+    /// Changes a copy: the jar may be a hard link to that of the build.
+    private static void remove(Path jar, List<String> names) throws IOException {
+        if (names.isEmpty()) {
+            return;
+        }
+        Path part = Files.copy(jar, jar.resolveSibling(jar.getFileName() + ".part"));
+        try (FileSystem entries = FileSystems.newFileSystem(part)) {
+            for (String name : names) {
+                Files.delete(entries.getPath(name));
+            }
+        }
+        Files.setLastModifiedTime(part, Files.getLastModifiedTime(jar));
+        Files.move(part, jar, StandardCopyOption.REPLACE_EXISTING);
+    }
+}

@@ -1,0 +1,74 @@
+package io.althing.build;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import javax.xml.xpath.XPath;
+import javax.xml.xpath.XPathExpressionException;
+import javax.xml.xpath.XPathFactory;
+import javax.xml.xpath.XPathNodes;
+import org.w3c.dom.Document;
+import org.w3c.dom.Node;
+import org.xml.sax.SAXException;
+
+/// The POM of a library in Maven's repository.
+record Pom(Path file, Document xml) {
+    private static final XPath XPATH = XPathFactory.newDefaultInstance().newXPath();
+
+    /// Returns the POM of a jar in the repository, whose folder is `group/artifact/version`.
+    static Pom beside(Path jar) throws IOException {
+        int names = jar.getNameCount();
+        return read(jar.resolveSibling(jar.getName(names - 3) + "-" + jar.getName(names - 2) + ".pom"));
+    }
+
+    private static Pom read(Path file) throws IOException {
+        try {
+            return new Pom(
+                    file,
+                    DocumentBuilderFactory.newDefaultInstance()
+                            .newDocumentBuilder()
+                            .parse(file.toFile()));
+        } catch (ParserConfigurationException | SAXException e) {
+            throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /// Returns names and addresses of its licences, or of its parent's if it has none.
+    ///
+    /// @throws IOException if no parent has a licence either
+    List<String> licences() throws IOException {
+        try {
+            List<String> licences = new ArrayList<>();
+            for (Node each : XPATH.evaluateExpression("/project/licenses/license", xml, XPathNodes.class)) {
+                licences.add(XPATH.evaluate("concat(normalize-space(name), ' ', normalize-space(url))", each));
+            }
+            if (licences.isEmpty() && text("/project/parent").isEmpty()) {
+                throw new IOException(file + " names no licence, so the library must not be distributed");
+            }
+            return licences.isEmpty() ? parent().licences() : licences;
+        } catch (XPathExpressionException e) {
+            throw new IOException("cannot read " + file, e);
+        }
+    }
+
+    private Pom parent() throws IOException, XPathExpressionException {
+        String artifact = text("/project/parent/artifactId");
+        String version = text("/project/parent/version");
+        return read(repository()
+                .resolve(text("/project/parent/groupId").replace('.', '/'))
+                .resolve(Path.of(artifact, version, artifact + "-" + version + ".pom")));
+    }
+
+    /// The root of the repository: above version, artifact, and each part of the group.
+    private Path repository() throws XPathExpressionException {
+        String group = text("/project/groupId | /project/parent[not(../groupId)]/groupId");
+        return file.resolveSibling("../".repeat(2 + group.split("\\.").length));
+    }
+
+    private String text(String path) throws XPathExpressionException {
+        return XPATH.evaluate("normalize-space(" + path + ")", xml);
+    }
+}

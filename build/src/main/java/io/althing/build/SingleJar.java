@@ -1,0 +1,98 @@
+package io.althing.build;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.zip.Deflater;
+
+/// Packs jars into one. A JVM opens each jar of its class path to find the providers of a service,
+/// or that a class does not exist. With 40 jars, that and their manifests took a quarter of the time
+/// of a `ctl` command.
+public final class SingleJar {
+    private static final String SERVICES = "META-INF/services/";
+
+    /// The providers of each service, which several jars may have.
+    private final Map<String, ByteArrayOutputStream> services = new TreeMap<>();
+
+    private final Set<String> written = new HashSet<>(Set.of(JarFile.MANIFEST_NAME));
+
+    private SingleJar() {}
+
+    /// @param arguments the new jar, and a class path relative to its folder, separated by colons
+    public static void main(String[] arguments) throws IOException {
+        Path target = Path.of(arguments[0]);
+        new SingleJar()
+                .pack(
+                        target,
+                        Arrays.stream(arguments[1].split(":"))
+                                .map(target::resolveSibling)
+                                .toList());
+    }
+
+    private void pack(Path target, List<Path> jars) throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        for (Path jar : jars) {
+            try (JarFile file = new JarFile(jar.toFile())) {
+                if (file.isMultiRelease() && file.stream().anyMatch(SingleJar::isVersioned)) {
+                    manifest.getMainAttributes().put(Attributes.Name.MULTI_RELEASE, "true");
+                }
+            }
+        }
+        try (OutputStream file = Files.newOutputStream(target);
+                JarOutputStream out = new JarOutputStream(file, manifest)) {
+            out.setLevel(Deflater.BEST_SPEED);
+            for (Path jar : jars) {
+                copy(jar, out);
+            }
+            for (Map.Entry<String, ByteArrayOutputStream> each : services.entrySet()) {
+                out.putNextEntry(new JarEntry(each.getKey()));
+                each.getValue().writeTo(out);
+            }
+        }
+    }
+
+    private static boolean isVersioned(JarEntry entry) {
+        return entry.getName().startsWith("META-INF/versions/");
+    }
+
+    /// As on a class path, the first of several files with the same name counts.
+    private void copy(Path jar, JarOutputStream out) throws IOException {
+        try (JarFile file = new JarFile(jar.toFile())) {
+            for (JarEntry old : Collections.list(file.entries())) {
+                String name = old.getName();
+                if (old.isDirectory()) {
+                    continue;
+                }
+                try (InputStream in = file.getInputStream(old)) {
+                    if (name.startsWith(SERVICES)) {
+                        ByteArrayOutputStream providers =
+                                services.computeIfAbsent(name, _ -> new ByteArrayOutputStream());
+                        in.transferTo(providers);
+                        providers.write('\n');
+                    } else if (written.add(name)) {
+                        JarEntry entry = new JarEntry(name);
+                        entry.setTime(old.getTime());
+                        out.putNextEntry(entry);
+                        in.transferTo(out);
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,22 @@
+package io.althing.build;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/// The main class of `./althing test`: see [TestRun].
+public final class TestCommand {
+    private static final int MISUSED = 2;
+
+    private TestCommand() {}
+
+    /// @param arguments those of `./althing test`; the working directory must be the checkout
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        try {
+            System.exit(new TestRun(Path.of("").toAbsolutePath(), System.out).run(List.of(arguments)));
+        } catch (IllegalArgumentException e) {
+            System.err.println("althing test: " + e.getMessage());
+            System.exit(MISUSED);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.althing.build;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TestSelectionTest {
+    @TempDir
+    Path root;
+
+    private MavenModules mavenModules;
+
+    @BeforeEach
+    void read() throws IOException {
+        mavenModules = MavenModules.of(Checkout.in(root));
+    }
+
+    @Test
+    void selectedModulesRunAllTestsAndOthersAreNamed() throws IOException {
+        Path list = root.resolve("target/classes");
+        List<MavenModule> selected = mavenModules.affectedBy(List.of("server/pom.xml"));
+
+        TestSelection testSelection = TestSelection.of(selected, mavenModules, root, list);
+
+        assertThat(testSelection.maven()).containsSequence("-pl", "server,shop").contains("-am");
+        assertThat(list).content().contains("io/althing/server/ConfigTest.java", "shop/SaleTest.kt");
+        assertThat(list).content().doesNotContain("Quorum");
+        assertThat(testSelection.leftOut()).isEqualTo("the tests of raft");
+    }
+
+    @Test
+    void nothingIsOmittedWhenAllModulesAreSelected() throws IOException {
+        assertThat(TestSelection.of(mavenModules.all(), mavenModules, root, root))
+                .isEqualTo(TestSelection.ALL);
+    }
+
+    @Test
+    void oneClassIsFoundWithOrWithoutItsPackageAndMethod() throws IOException {
+        for (String name : List.of("QuorumTest", "io.althing.raft.QuorumTest", "QuorumTest#twoOfThree")) {
+            assertThat(TestSelection.of(name, mavenModules, root).maven())
+                    .contains("-Dtest=" + name)
+                    .containsSequence("-pl", "raft");
+        }
+    }
+
+    @Test
+    void anUnknownClassIsRefusedWithSimilarNames() {
+        assertThatThrownBy(() -> TestSelection.of("quorum", mavenModules, root))
+                .hasMessage("unknown test class quorum; did you mean QuorumTest?");
+        assertThatThrownBy(() -> TestSelection.of("Paxos", mavenModules, root)).hasMessage("unknown test class Paxos");
+    }
+}

@@ -1,0 +1,163 @@
+package io.althing.acceptance.console;
+
+import com.microsoft.playwright.Browser;
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.AriaRole;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Assumptions;
+
+/// A real browser: the installed Chromium, driven by the Playwright driver among the console's npm
+/// packages. Nothing is downloaded.
+final class ConsoleBrowser implements AutoCloseable {
+    private static final Path LIBRARY = Path.of("../../programs/console/node_modules/playwright-core");
+
+    /// The Playwright driver, prepared once per JVM.
+    private static final Path DRIVER = Path.of("target/playwright");
+
+    private static final int WIDTH = 1280;
+    private static final int HEIGHT = 800;
+
+    /// For actions and assertions. With less, they fail while many other processes run.
+    private static final double PATIENCE_MILLIS = 20_000;
+
+    private static final long PICTURE_BYTES_MAX = 150_000;
+
+    /// Starting a browser takes seconds, so all test classes of a JVM use the same one. Its driver ends
+    /// it when the JVM ends.
+    private static Browser shared;
+
+    private final Browser browser;
+    private final List<BrowserContext> contexts = new ArrayList<>();
+
+    /// Errors that pages have reported.
+    final List<String> errors = Collections.synchronizedList(new ArrayList<>());
+
+    private ConsoleBrowser(Browser browser) {
+        this.browser = browser;
+    }
+
+    /// Skips the test without a browser, and names the package to install.
+    static ConsoleBrowser open() {
+        Optional<Path> chromium = onPath("chromium", "chromium-browser", "google-chrome");
+        Optional<Path> node = onPath("node", "nodejs");
+        Assumptions.assumeTrue(
+                chromium.isPresent(), "no browser to test the console with: install the package chromium");
+        Assumptions.assumeTrue(node.isPresent(), "no Node.js to drive a browser with: install the package nodejs");
+        Assumptions.assumeTrue(
+                Files.isDirectory(LIBRARY), "the console's libraries are not there: run 'npm ci' in console/");
+        if (shared == null) {
+            PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
+            shared = launch(chromium.orElseThrow(), node.orElseThrow());
+        }
+        return new ConsoleBrowser(shared);
+    }
+
+    private static Browser launch(Path chromium, Path node) {
+        prepareDriver("package", LIBRARY.toAbsolutePath().normalize());
+        prepareDriver("node", node);
+        System.setProperty("playwright.cli.dir", DRIVER.toAbsolutePath().toString());
+        Playwright playwright = Playwright.create(
+                new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+        return playwright
+                .chromium()
+                .launch(new BrowserType.LaunchOptions()
+                        .setExecutablePath(chromium)
+                        .setChromiumSandbox(false)
+                        .setArgs(List.of("--disable-gpu"))
+                        .setTimeout(60_000));
+    }
+
+    private static void prepareDriver(String name, Path target) {
+        Path link = DRIVER.resolve(name);
+        try {
+            Files.createDirectories(DRIVER);
+            if (!Files.exists(link)) {
+                // Another JVM may do the same at this moment.
+                Path own = DRIVER.resolve(name + ProcessHandle.current().pid());
+                Files.createSymbolicLink(own, target);
+                Files.move(own, link, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot prepare the Playwright driver", e);
+        }
+    }
+
+    private static Optional<Path> onPath(String... names) {
+        for (String name : names) {
+            for (String directory : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)) {
+                Path file = Path.of(directory, name);
+                if (Files.isExecutable(file)) {
+                    return Optional.of(file);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Opens a tab in a new browser context.
+    Page page(String address) {
+        return page(address, fresh -> {});
+    }
+
+    /// @param before called with the tab before it loads the page
+    Page page(String address, Consumer<Page> before) {
+        BrowserContext context = browser.newContext(
+                new Browser.NewContextOptions().setViewportSize(WIDTH, HEIGHT).setLocale("en-US"));
+        contexts.add(context);
+        Page page = context.newPage();
+        page.setDefaultTimeout(PATIENCE_MILLIS);
+        page.onConsoleMessage(message -> {
+            if (message.type().equals("error") || message.type().equals("warning")) {
+                errors.add(message.text());
+            }
+        });
+        page.onPageError(errors::add);
+        page.onDialog(dialog -> {
+            errors.add("a dialog opened: " + dialog.message());
+            dialog.dismiss();
+        });
+        before.accept(page);
+        page.navigate(address);
+        return page;
+    }
+
+    static Locator button(Page page, String name) {
+        return page.getByRole(
+                AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    /// Saves a screenshot if the run requests it with `-Dconsole.pictures=FOLDER`, an absolute
+    /// path.
+    static void picture(Page page, String name) throws IOException {
+        String folder = System.getProperty("console.pictures", "");
+        if (!folder.isBlank()) {
+            Path file = Path.of(folder, "console-" + name + ".png");
+            Files.createDirectories(file.getParent());
+            page.screenshot(new Page.ScreenshotOptions().setPath(file));
+            if (Files.size(file) > PICTURE_BYTES_MAX) {
+                throw new AssertionError(file + " takes " + Files.size(file) + " bytes");
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        contexts.forEach(BrowserContext::close);
+    }
+}

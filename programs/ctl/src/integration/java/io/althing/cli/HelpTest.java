@@ -1,0 +1,154 @@
+package io.althing.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.althing.cli.CliRunner.Ran;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class HelpTest {
+    private final CliRunner cliRunner = new CliRunner();
+
+    /// The commands that a help text lists.
+    private static List<String> listed(Ran help) {
+        List<String> lines = help.lines();
+        int commands = lines.indexOf("Commands:");
+        if (commands < 0) {
+            return List.of();
+        }
+        return lines.subList(commands + 1, lines.size()).stream()
+                .takeWhile(line -> !line.isEmpty())
+                .filter(line -> line.matches(" {2}[a-z].*"))
+                .map(line -> line.strip().split("[ ,]")[0])
+                .toList();
+    }
+
+    @Test
+    void theOverviewNamesEveryCommandAndEachExplainsItself() {
+        Ran overview = cliRunner.run("help");
+        assertThat(overview.code()).isZero();
+        assertThat(cliRunner.run().out()).isEqualTo(overview.out());
+        List<String> words = listed(overview);
+        assertThat(words).hasSizeGreaterThan(25).contains("get", "txn", "elect", "doctor", "snapshot", "completion");
+        for (String word : words) {
+            Ran help = cliRunner.run(word, "--help");
+            assertThat(help.code()).as(word).isZero();
+            assertThat(help.out()).as(word).contains("Usage: althing ctl " + word);
+            for (String below : listed(help)) {
+                assertThat(cliRunner.run(word, below, "--help").out())
+                        .as(word + " " + below)
+                        .contains("Usage: althing ctl " + word + " " + below);
+            }
+        }
+    }
+
+    @Test
+    void everyCommandShowsAnExampleThatItsParserAccepts() throws IOException {
+        Cli cli = cliRunner.cli();
+        Set<String> shown = new TreeSet<>();
+        for (CommandLine command : below(cli.commands())) {
+            String name = command.getCommandSpec().qualifiedName();
+            List<String> examples = cliRunner.run(words(name + " --help").toArray(String[]::new)).lines().stream()
+                    .dropWhile(line -> !line.matches("Examples?:"))
+                    .filter(line -> line.startsWith("  " + name))
+                    .map(String::strip)
+                    .toList();
+            assertThat(examples).as("examples of `%s` in examples.txt", name).isNotEmpty();
+            for (String example : examples) {
+                CommandLine parsed =
+                        cli.parse(words(example)).asCommandLineList().getLast();
+                assertThat(parsed.getCommandSpec().userObject()).as(example).isInstanceOf(Callable.class);
+            }
+            shown.addAll(examples);
+        }
+        assertThat(Files.readAllLines(Path.of("../../programs/ctl/src/main/resources/io/althing/cli/examples.txt")))
+                .filteredOn(line -> !line.isEmpty() && !line.startsWith("#"))
+                .allMatch(line -> shown.contains("althing ctl " + line), "is shown by a command");
+    }
+
+    @Test
+    void commonOptionsAreListedOnlyInTheOverview() {
+        assertThat(cliRunner.run("help").out()).contains("--endpoints=HOST:PORT", "--cacert=FILE", "--escaped");
+        for (CommandLine command : below(cliRunner.cli().commands())) {
+            String name = command.getCommandSpec().qualifiedName();
+            assertThat(cliRunner
+                            .run(words(name + " --help").toArray(String[]::new))
+                            .out())
+                    .as(name)
+                    .doesNotContain("--escaped", "--context=");
+        }
+        assertThat(cliRunner.run("context", "set", "--help").out()).contains("--endpoints=HOST:PORT");
+        assertThat(cliRunner.run("completion", "bash").out()).contains("--cacert", "--escaped");
+    }
+
+    private static List<CommandLine> below(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .distinct()
+                .flatMap(each -> Stream.concat(Stream.of(each), below(each).stream()))
+                .toList();
+    }
+
+    /// Returns the words after `althing ctl`, up to a redirection.
+    private static List<String> words(String line) {
+        return Pattern.compile("'([^']*)'|\\S+")
+                .matcher(line)
+                .results()
+                .skip(2)
+                .takeWhile(word -> !word.group().matches("[<>]"))
+                .map(word -> word.group(1) == null ? word.group() : word.group(1))
+                .toList();
+    }
+
+    @Test
+    void unknownCommandsAreRefused() {
+        for (String[] wrong : new String[][] {{"eat"}, {"member"}, {"member", "eat"}, {"snapshot", "eat"}, {"id"}}) {
+            Ran ran = cliRunner.run(wrong);
+            assertThat(ran.code()).as(String.join(" ", wrong)).isEqualTo(2);
+            assertThat(ran.err())
+                    .as(String.join(" ", wrong))
+                    .startsWith("althing: ")
+                    .contains("--help");
+        }
+    }
+
+    @Test
+    void aMistypedCommandGetsASuggestion() {
+        assertThat(cliRunner.run("topc", "list").err())
+                .contains("unknown command 'topc'; did you mean top or topic? See `althing ctl --help`");
+        assertThat(cliRunner.run("topic", "lst").err())
+                .contains("unknown command 'lst'; did you mean list? See `althing ctl topic --help`");
+        assertThat(cliRunner.run("topic", "xyz").err())
+                .contains("unknown command 'xyz'; see `althing ctl topic --help`");
+    }
+
+    @Test
+    void commonOptionsMayPrecedeTheCommand() {
+        String free = "127.0.0.1:1";
+        for (String[] each : new String[][] {
+            {"--endpoints", free, "get", "k"},
+            {"--endpoints=" + free, "-o", "json", "--escaped", "put", "k", "v"},
+            {"--endpoints", free, "member", "list"},
+            {"member", "--endpoints", free, "list"},
+            {"lock", "--endpoints", free, "list"}
+        }) {
+            Ran ran = cliRunner.run(each);
+            assertThat(ran.code()).as(String.join(" ", each)).isEqualTo(1);
+            assertThat(ran.err()).as(String.join(" ", each)).contains("Connection refused", free);
+        }
+        assertThat(cliRunner.run("--endpoints", free, "get", "--help").out()).contains("Usage: althing ctl get");
+        assertThat(cliRunner.run("--endpoints", free, "--help").out())
+                .isEqualTo(cliRunner.run().out());
+        assertThat(cliRunner.run("--endpoints", free).err()).contains("a command is missing");
+        assertThat(cliRunner.run("--endpoints", free, "eat").err()).contains("'eat'");
+        assertThat(cliRunner.run("--limit", "1", "get", "k").err()).contains("--limit must follow a command");
+    }
+}

@@ -1,0 +1,122 @@
+package io.althing.server.bootstrap;
+
+import io.althing.protocol.etcd.snapshot.SnapshotReader;
+import io.althing.protocol.etcd.snapshot.SnapshotWriter;
+import io.althing.journal.disk.Disk;
+import io.althing.journal.disk.LocalDisk;
+import io.althing.node.BootstrapInfo;
+import io.althing.node.MemberIds;
+import io.althing.node.MemberOptions;
+import io.althing.node.MemberStartException;
+import io.althing.node.recovery.Quarantine;
+import io.althing.node.recovery.QuorumLossRecovery;
+import io.althing.node.recovery.SnapshotRestore;
+import io.althing.node.recovery.StoredIdentity;
+import io.althing.node.runtime.MemberStartup;
+import io.althing.platform.feature.Features;
+import io.althing.raft.membership.MemberId;
+import io.althing.server.config.ServerConfig;
+import io.althing.server.ctl.SnapshotRestoreCommand;
+import io.althing.store.Store;
+import io.althing.store.StoreSnapshot;
+import io.althing.store.engine.RocksDbDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+
+/// `--force-new-cluster`: a member whose cluster has lost its majority for good continues as the
+/// only member of a new cluster, with the data on its disk. Revisions increase by a large step and
+/// everything before is marked as compacted, so that no watch or cache misses a change.
+public final class ForcedNewCluster {
+    private static final System.Logger LOG = System.getLogger(ForcedNewCluster.class.getName());
+
+    private final ServerConfig config;
+    private final StoredIdentity storedIdentity;
+    private final Disk disk = new LocalDisk();
+    private final SecureRandom random = new SecureRandom();
+
+    private ForcedNewCluster(ServerConfig config, StoredIdentity storedIdentity) {
+        this.config = config;
+        this.storedIdentity = storedIdentity;
+    }
+
+    /// Converts the data directory into that of the only member of a new cluster. Does nothing if
+    /// that was done before: the flag may still be set at later starts.
+    public static void create(ServerConfig config) throws MemberStartException {
+        StoredIdentity storedIdentity = MemberStartup.storedIdentity(config.dataDirectory())
+                .orElseThrow(() -> new MemberStartException(
+                        "--force-new-cluster goes on with what a member's data directory" + " holds, and "
+                                + config.dataDirectory() + " holds nothing: give the one that survived"));
+        BootstrapInfo.ReplacedMember founder = storedIdentity.bootstrap().replacedMember();
+        if (founder != null && founder.clusterId() != storedIdentity.identity().clusterId()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=force_new_cluster note=\"the new cluster exists; nothing was changed; remove the flag\"");
+            return;
+        }
+        Path root = config.dataDirectory();
+        Path making = root.resolve("new-cluster");
+        try {
+            new ForcedNewCluster(config, storedIdentity).rebuild(root, making);
+        } catch (IOException e) {
+            throw new MemberStartException("cannot found a new cluster in " + root + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void rebuild(Path root, Path making) throws MemberStartException, IOException {
+        disk.deleteTree(making);
+        disk.createDirectories(making);
+        Path file = making.resolve("snapshot.db");
+        ClusterBootstrap old = ClusterBootstrap.of(storedIdentity);
+        MemberOptions survivor = old.options(config);
+        try (QuorumLossRecovery left = QuorumLossRecovery.open(
+                        survivor, disk, new RocksDbDirectory(root.resolve("store")), random, Features.stateMachines());
+                StoreSnapshot storeSnapshot = left.store().snapshot()) {
+            SnapshotWriter.write(storeSnapshot, file, () -> false);
+        }
+        ClusterBootstrap alone = soleMember(old);
+        Path member = making.resolve("member");
+        Path journal = config.journalDirectory();
+        // Files cannot be moved to another disk in one step.
+        Path madeJournal = journal.startsWith(root)
+                ? member.resolve("journal")
+                : journal.resolveSibling(journal.getFileName() + "-new-cluster");
+        disk.deleteTree(madeJournal);
+        Store.Applied begins = SnapshotRestore.restore(
+                alone.options(config, member, madeJournal),
+                disk,
+                new RocksDbDirectory(member.resolve("store")),
+                random,
+                SnapshotReader.content(
+                        file,
+                        new SnapshotReader.RestoreOptions(SnapshotRestoreCommand.DEFAULT_REVISION_BUMP, true),
+                        SnapshotReader.ReadProgress.NONE));
+        Path aside = Quarantine.replaceFiles(disk, root, journal, member, madeJournal);
+        disk.deleteTree(making);
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "event=force_new_cluster old_cluster={0} cluster={1} member={2} revision={3} kept={4}"
+                        + " note=\"add members again; do not start members of the old cluster\"",
+                Long.toHexString(old.clusterId()),
+                Long.toHexString(alone.clusterId()),
+                alone.self(),
+                Long.toString(begins.revision()),
+                aside);
+    }
+
+    /// A new identity, which no member of the old cluster knows.
+    private ClusterBootstrap soleMember(ClusterBootstrap old) {
+        long now = InstantSource.system().instant().getEpochSecond();
+        MemberId self = MemberIds.addedMember(
+                config.advertisePeerUrls(), now ^ old.self().value());
+        BootstrapInfo.ReplacedMember founder = config.isJoining()
+                ? old.asFounder()
+                : ClusterBootstrap.founding(config).asFounder();
+        List<MemberOptions.InitialMember> initialMembers =
+                List.of(new MemberOptions.InitialMember(self, config.advertisePeerUrls()));
+        return new ClusterBootstrap(
+                MemberIds.cluster(List.of(self)), self, new BootstrapInfo(true, initialMembers, founder));
+    }
+}

@@ -1,0 +1,250 @@
+package io.althing.server.ctl;
+
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.terminal.ByteSize;
+import io.althing.cli.terminal.ProgressLine;
+import io.althing.cli.terminal.Terminal;
+import io.althing.protocol.etcd.snapshot.SnapshotFile;
+import io.althing.protocol.etcd.snapshot.SnapshotReader;
+import io.althing.journal.disk.LocalDisk;
+import io.althing.node.MemberOptions;
+import io.althing.node.MemberStartException;
+import io.althing.node.recovery.SnapshotRestore;
+import io.althing.store.Store;
+import io.althing.store.engine.RocksDbDirectory;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/// `snapshot restore`: makes a member's data directory from a snapshot, or from a backup at a point
+/// in time. The files are written to a temporary directory next to it, which gets its name when it
+/// is complete.
+public final class SnapshotRestoreCommand {
+    /// Flags that `serve` has, too. The member must be started with the same values.
+    private static final List<String> SERVE_FLAGS =
+            List.of("name", "initial-cluster", "initial-cluster-token", "initial-advertise-peer-urls");
+
+    private static final List<FlagCommand.Flag> FLAGS = List.of(
+            FlagCommand.Flag.of("name", "NAME", "name of the member; give `serve` the same value"),
+            FlagCommand.Flag.of("data-dir", "DIR", "data directory to create"),
+            FlagCommand.Flag.of("initial-cluster", "NAME=URL,...", "the members of the restored cluster"),
+            FlagCommand.Flag.of("initial-cluster-token", "TOKEN", "a token that differs from the old cluster's"),
+            FlagCommand.Flag.of("initial-advertise-peer-urls", "URL,...", "peer URLs of the member"),
+            FlagCommand.Flag.of("bump-revision", "N", "add N to the revision; a billion by default"),
+            FlagCommand.Flag.of("at", "TIME|latest", "with --from: restore the state at this time"),
+            FlagCommand.Flag.of("revision", "N", "with --from: restore up to this revision"),
+            FlagCommand.Flag.of("index", "N", "with --from: restore up to this log index"),
+            FlagCommand.Flag.toggle("skip-hash-check", "accept a copied database file, which has no hash"),
+            FlagCommand.Flag.toggle("mark-compacted", "mark earlier revisions as compacted; on with --bump-revision"));
+
+    /// About a hundred years at a million writes per second.
+    private static final long REVISION_BUMP_MAX = 1L << 52;
+
+    /// More revisions than a cluster writes between a backup and its restore: eleven days at a
+    /// thousand writes per second. The same value as in the example of etcd's manual.
+    public static final long DEFAULT_REVISION_BUMP = 1_000_000_000;
+
+    private final FileCommands.ServeFlagParser serveFlagParser;
+    private final Terminal terminal;
+
+    private SnapshotRestoreCommand(FileCommands.ServeFlagParser serveFlagParser, Terminal terminal) {
+        this.serveFlagParser = serveFlagParser;
+        this.terminal = terminal;
+    }
+
+    static CommandLine of(FileCommands.ServeFlagParser serveFlagParser, Terminal terminal) {
+        List<FlagCommand.Flag> flags = new ArrayList<>(FLAGS);
+        flags.addAll(BackupSource.FLAGS);
+        return FlagCommand.of(
+                terminal,
+                "restore",
+                "Create the data directory of a member of a new cluster from a snapshot or a backup (--from). Run it"
+                        + " once for each member.",
+                "[FILE]",
+                flags,
+                new SnapshotRestoreCommand(serveFlagParser, terminal)::run);
+    }
+
+    private String run(FlagValues flagValues) throws IOException, MemberStartException {
+        SnapshotReader.RestoreOptions restoreOptions = changes(flagValues);
+        boolean isFromBackup = flagValues.flags().containsKey("from");
+        Path file = isFromBackup ? null : file(flagValues);
+        Path target = target(flagValues);
+        Path making = target.resolveSibling(target.getFileName() + ".restoring");
+        Path replaying = target.resolveSibling(target.getFileName() + ".replaying");
+        MemberOptions options = serveFlagParser.member(serveFlags(flagValues, making));
+        if (file != null && !flagValues.is("skip-hash-check")) {
+            try (ProgressLine progressLine = new ProgressLine(terminal, "checking")) {
+                SnapshotFile.verify(file, share(progressLine));
+            }
+        }
+        createDirectory(making);
+        try {
+            PointInTimeSnapshot source =
+                    file == null ? replay(flagValues, replaying) : new PointInTimeSnapshot(file, "", "from this file");
+            Store.Applied applied;
+            try (ProgressLine progressLine = new ProgressLine(terminal, "restoring")) {
+                applied = restore(options, SnapshotReader.content(source.file(), restoreOptions, share(progressLine)));
+            }
+            Files.move(making, target, StandardCopyOption.ATOMIC_MOVE);
+            sync(target.getParent());
+            return summary(options, target, applied, source);
+        } finally {
+            delete(making);
+            if (isFromBackup) {
+                delete(replaying);
+            }
+        }
+    }
+
+    /// By default no revision repeats that a client may have seen, and clients that cache by
+    /// revision must read again.
+    private static SnapshotReader.RestoreOptions changes(FlagValues flagValues) {
+        long bump = flagValues.flags().containsKey("bump-revision")
+                ? flagValues.number("bump-revision", REVISION_BUMP_MAX)
+                : DEFAULT_REVISION_BUMP;
+        boolean isCompacted =
+                flagValues.flags().containsKey("mark-compacted") ? flagValues.is("mark-compacted") : bump > 0;
+        if (bump > 0 != isCompacted) {
+            throw CommandFailure.misused(
+                    "--bump-revision and --mark-compacted must be used together: otherwise clients could see a "
+                            + "revision twice, or miss changes in their caches");
+        }
+        return new SnapshotReader.RestoreOptions(bump, isCompacted);
+    }
+
+    private static Path file(FlagValues flagValues) {
+        for (String flag : PointInTimeSnapshot.FLAGS) {
+            if (flagValues.flags().containsKey(flag)) {
+                throw CommandFailure.misused("--" + flag + " applies to backups, not to a snapshot file: give"
+                        + " --from with the location of the backup instead of a file");
+            }
+        }
+        return Path.of(flagValues.only("file"));
+    }
+
+    private PointInTimeSnapshot replay(FlagValues flagValues, Path replaying) throws IOException {
+        if (!flagValues.plain().isEmpty()) {
+            throw CommandFailure.misused("--from and the file "
+                    + flagValues.plain().getFirst() + " cannot be given together: choose one source");
+        }
+        if (flagValues.is("skip-hash-check")) {
+            throw CommandFailure.misused("--skip-hash-check is for a file: the hashes of a backup are always checked");
+        }
+        // Ours alone, because the one beside it is.
+        delete(replaying);
+        createDirectory(replaying);
+        try (DirectoryProgress _ = new DirectoryProgress(terminal, "replaying", replaying)) {
+            return PointInTimeSnapshot.of(flagValues, replaying);
+        }
+    }
+
+    private static String summary(
+            MemberOptions options, Path target, Store.Applied applied, PointInTimeSnapshot source) {
+        String restored = String.format(
+                "restored member %s into %s: revision %d, state %x at %d/%d%n",
+                options.name(), target, applied.revision(), applied.stateHash(), applied.term(), applied.index());
+        return source.description().isEmpty()
+                ? restored + "Restore every member from this file, then start each with the flags of its restore."
+                : restored + source.description() + "\nRestore every member with " + source.repeatFlags()
+                        + ", then start each with the flags of its restore.";
+    }
+
+    /// The target directory, which must not exist.
+    private Path target(FlagValues flagValues) throws IOException {
+        String directory = flagValues.value("data-dir", "");
+        Path target = directory.isEmpty()
+                ? serveFlagParser
+                        .member(serveFlags(flagValues, null))
+                        .directory()
+                        .toAbsolutePath()
+                : Path.of(directory).toAbsolutePath();
+        target = target.normalize();
+        if (target.getFileName() == null) {
+            throw CommandFailure.misused("--data-dir cannot be " + target);
+        }
+        if (Files.exists(target)) {
+            try (Stream<Path> content = Files.isDirectory(target) ? Files.list(target) : Stream.of(target)) {
+                if (content.findAny().isPresent()) {
+                    throw CommandFailure.failed("data directory " + target
+                            + " exists and is not empty: give another"
+                            + " --data-dir, or move it away");
+                }
+            }
+        }
+        return target;
+    }
+
+    private static List<String> serveFlags(FlagValues flagValues, @Nullable Path directory) {
+        List<String> flags = new ArrayList<>();
+        for (String flag : SERVE_FLAGS) {
+            if (flagValues.flags().containsKey(flag)) {
+                flags.add("--" + flag);
+                flags.add(flagValues.value(flag, ""));
+            }
+        }
+        if (directory != null) {
+            flags.add("--data-dir");
+            flags.add(directory.toString());
+        }
+        return flags;
+    }
+
+    private static SnapshotReader.ReadProgress share(ProgressLine progressLine) {
+        return (done, total) -> progressLine.at(done, total, ByteSize.of(done) + " of " + ByteSize.of(total));
+    }
+
+    private static Store.Applied restore(MemberOptions options, SnapshotRestore.Content content)
+            throws MemberStartException, IOException {
+        return SnapshotRestore.restore(
+                options,
+                new LocalDisk(),
+                new RocksDbDirectory(options.directory().resolve("store")),
+                new SecureRandom(),
+                content);
+    }
+
+    private static void createDirectory(Path making) throws IOException {
+        if (Files.exists(making)) {
+            throw CommandFailure.failed(making + " exists: another restore is running, or one was interrupted;"
+                    + " delete it if none is, and try again");
+        }
+        Path parent = making.getParent();
+        if (parent != null) {
+            Files.createDirectories(parent);
+        }
+        Files.createDirectory(
+                making, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+
+    private static void sync(@Nullable Path directory) throws IOException {
+        if (directory != null) {
+            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    private static void delete(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            List<Path> deepestFirst;
+            try (Stream<Path> all = Files.walk(directory)) {
+                deepestFirst = all.sorted(Comparator.reverseOrder()).toList();
+            }
+            for (Path each : deepestFirst) {
+                Files.delete(each);
+            }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.althing.server.ctl;
+
+import io.althing.cli.command.Arguments;
+import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.CommonOptions;
+import io.althing.cli.command.HasArguments;
+import io.althing.cli.terminal.ByteSize;
+import io.althing.cli.terminal.ProgressLine;
+import io.althing.cli.terminal.Terminal;
+import io.althing.client.Althing;
+import io.althing.client.admin.Snapshot;
+import io.althing.protocol.etcd.snapshot.SnapshotFile;
+import io.althing.protocol.etcd.snapshot.SnapshotSummary;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/// Saves the snapshot of one member. The file gets its name once it is complete and its hash is
+/// correct.
+final class SnapshotSaveCommand implements Callable<Integer>, HasArguments {
+    private final CommonOptions commonOptions;
+    private Path file = Path.of("");
+
+    SnapshotSaveCommand(Terminal terminal) {
+        this.commonOptions = new CommonOptions(terminal);
+    }
+
+    @Override
+    public void declare(Arguments arguments) {
+        arguments.name("save", "Save a snapshot of one member, in etcd's file format.");
+        commonOptions.declare(arguments);
+        arguments.parameter("FILE", "", Path.class, value -> file = value);
+    }
+
+    @Override
+    public Integer call() {
+        if (commonOptions.hasEndpoints() && commonOptions.addresses().size() != 1) {
+            throw CommandFailure.misused("a snapshot is taken from one member: give one endpoint, not "
+                    + String.join(",", commonOptions.addresses()));
+        }
+        try (Althing althing = commonOptions.connectToFirst()) {
+            save(althing);
+        } catch (IOException e) {
+            throw CommandFailure.failed(FileErrors.explain(e));
+        }
+        return 0;
+    }
+
+    private void save(Althing althing) throws IOException {
+        Path part = file.resolveSibling(file.getFileName() + ".part");
+        try {
+            receive(althing, part);
+            SnapshotFile.verify(part);
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+        SnapshotSummary summary = SnapshotSummary.of(file);
+        commonOptions.print(
+                "saved " + file + ": revision " + summary.revision() + ", " + ByteSize.of(summary.totalBytes()),
+                "file",
+                file.toString(),
+                "revision",
+                summary.revision(),
+                "totalSize",
+                summary.totalBytes());
+    }
+
+    private void receive(Althing althing, Path part) throws IOException {
+        Files.deleteIfExists(part);
+        try (FileChannel channel = FileChannel.open(
+                        part,
+                        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                OutputStream out = Channels.newOutputStream(channel);
+                Snapshot snapshot = althing.maintenance().snapshot();
+                ProgressLine progressLine = new ProgressLine(commonOptions.terminal(), "saving")) {
+            snapshot.writeTo(out, remaining -> {
+                long done = part.toFile().length();
+                progressLine.at(done, done + remaining, ByteSize.of(done) + " of " + ByteSize.of(done + remaining));
+            });
+            channel.force(true);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.althing.protocol.etcd.snapshot;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnknownFieldSet.Field;
+import com.google.protobuf.UnsafeByteOperations;
+import io.althing.store.auth.RangePermission;
+import io.althing.store.auth.RangePermission.Access;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserLimits;
+import io.althing.store.auth.UserRole;
+import io.althing.store.data.ByteReader;
+import io.althing.store.data.ByteWriter;
+import io.althing.store.data.Bytes;
+import io.althing.store.data.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/// Encodes and decodes users and roles in etcd's format.
+final class AuthRecords {
+    private static final int USER_OPTIONS = 4;
+    private static final int OPTIONS_NO_PASSWORD = 1;
+
+    // Only in Althing's snapshots: the first of a user or a role, the second of a pair. etcd ignores them.
+    private static final int LIMITS = 1001;
+    private static final int ACCOUNT = 1001;
+
+    /// End of a range that reaches up to the last key.
+    private static final ByteString UP_TO_THE_LAST = ByteString.copyFrom(new byte[1]);
+
+    private AuthRecords() {}
+
+    static byte[] encode(User user) {
+        var out = io.etcd.jetcd.api.User.newBuilder()
+                .setName(ByteString.copyFromUtf8(user.name()))
+                .setPassword(ByteString.copyFromUtf8(user.passwordHash()))
+                .addAllRoles(user.roles());
+        var options = UnknownFieldSet.newBuilder();
+        if (!user.hasPassword()) {
+            options.addField(
+                    OPTIONS_NO_PASSWORD, Field.newBuilder().addVarint(1).build());
+        }
+        var field = Field.newBuilder().addLengthDelimited(options.build().toByteString());
+        return out.setUnknownFields(fields(user.limits())
+                        .addField(USER_OPTIONS, field.build())
+                        .build())
+                .build()
+                .toByteArray();
+    }
+
+    /// @param authRevision tokens that were issued at an earlier auth revision are invalid
+    static User user(byte[] record, long authRevision) throws InvalidProtocolBufferException {
+        var user = io.etcd.jetcd.api.User.parseFrom(record);
+        return new User(
+                user.getName().toStringUtf8(),
+                user.getPassword().toStringUtf8(),
+                authRevision,
+                new TreeSet<>(user.getRolesList()),
+                limits(user.getUnknownFields()));
+    }
+
+    static byte[] encode(UserRole userRole) {
+        var out = io.etcd.jetcd.api.Role.newBuilder().setName(ByteString.copyFromUtf8(userRole.name()));
+        for (RangePermission rangePermission : userRole.rangePermissions()) {
+            out.addKeyPermission(encode(rangePermission));
+        }
+        return out.setUnknownFields(fields(userRole.limits()).build()).build().toByteArray();
+    }
+
+    private static UnknownFieldSet.Builder fields(UserLimits limits) {
+        var fields = UnknownFieldSet.newBuilder();
+        if (!limits.isEmpty()) {
+            var encoded = ByteString.copyFrom(limits.write(new ByteWriter(64)).toByteArray());
+            fields.addField(
+                    LIMITS, Field.newBuilder().addLengthDelimited(encoded).build());
+        }
+        return fields;
+    }
+
+    private static UserLimits limits(UnknownFieldSet fields) throws InvalidProtocolBufferException {
+        var encoded = fields.getField(LIMITS).getLengthDelimitedList();
+        try {
+            return encoded.isEmpty()
+                    ? UserLimits.NONE
+                    : UserLimits.read(new ByteReader(encoded.getLast().toByteArray()));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidProtocolBufferException("the limits of a user or role cannot be read", e);
+        }
+    }
+
+    /// Returns the field of a pair that is charged to a [User#account].
+    static UnknownFieldSet account(long account) {
+        return UnknownFieldSet.newBuilder()
+                .addField(ACCOUNT, Field.newBuilder().addFixed64(account).build())
+                .build();
+    }
+
+    /// Returns 0 for a pair that is charged to no user.
+    static long account(io.etcd.jetcd.api.KeyValue pair) {
+        var accounts = pair.getUnknownFields().getField(ACCOUNT).getFixed64List();
+        return accounts.isEmpty() ? 0 : accounts.getLast();
+    }
+
+    private static io.etcd.jetcd.api.Permission encode(RangePermission rangePermission) {
+        KeyRange range = rangePermission.range();
+        Bytes to = range.to();
+        var out = io.etcd.jetcd.api.Permission.newBuilder().setKey(bytes(range.from()));
+        out.setPermType(
+                switch (rangePermission.access()) {
+                    case READ -> io.etcd.jetcd.api.Permission.Type.READ;
+                    case WRITE -> io.etcd.jetcd.api.Permission.Type.WRITE;
+                    case READ_WRITE -> io.etcd.jetcd.api.Permission.Type.READWRITE;
+                });
+        if (!range.isSingle()) {
+            out.setRangeEnd(to == null ? UP_TO_THE_LAST : bytes(to));
+        }
+        return out.build();
+    }
+
+    static UserRole role(byte[] record) throws InvalidProtocolBufferException {
+        var role = io.etcd.jetcd.api.Role.parseFrom(record);
+        List<RangePermission> rangePermissions = new ArrayList<>();
+        for (var each : role.getKeyPermissionList()) {
+            rangePermissions.add(permission(each));
+        }
+        var sorted = new UserRole(role.getName().toStringUtf8(), List.of(), limits(role.getUnknownFields()));
+        for (RangePermission rangePermission : rangePermissions) {
+            sorted = sorted.with(rangePermission);
+        }
+        return sorted;
+    }
+
+    private static RangePermission permission(io.etcd.jetcd.api.Permission record)
+            throws InvalidProtocolBufferException {
+        Access access = switch (record.getPermType()) {
+            case READ -> Access.READ;
+            case WRITE -> Access.WRITE;
+            case READWRITE -> Access.READ_WRITE;
+            case UNRECOGNIZED -> throw new InvalidProtocolBufferException("unknown type of permission");
+        };
+        var from = Bytes.wrap(record.getKey().toByteArray());
+        var end = record.getRangeEnd();
+        if (end.isEmpty()) {
+            return new RangePermission(access, KeyRange.single(from));
+        }
+        var to = end.equals(UP_TO_THE_LAST) ? null : Bytes.wrap(end.toByteArray());
+        return new RangePermission(access, new KeyRange(from, to));
+    }
+
+    static ByteString bytes(Bytes bytes) {
+        return UnsafeByteOperations.unsafeWrap(bytes.array());
+    }
+}

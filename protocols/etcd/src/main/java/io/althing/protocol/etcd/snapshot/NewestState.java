@@ -1,0 +1,40 @@
+package io.althing.protocol.etcd.snapshot;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.althing.format.bolt.BoltFile;
+import io.althing.store.auth.AuthState;
+import io.etcd.jetcd.api.KeyValue;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+
+/// What a snapshot has at its last revision, in memory.
+///
+/// @param keys in order
+public record NewestState(List<KeyValue> keys, AuthState auth) {
+    /// @throws IOException if the file is damaged or not etcd's
+    public static NewestState of(Path path) throws IOException {
+        if (!SnapshotFile.hasHash(path)) {
+            throw new SnapshotException(path + " is cut off or no snapshot of etcd: it has no hash at its end."
+                    + " Make one with `etcdctl snapshot save`");
+        }
+        SnapshotFile.verify(path);
+        try (var file = BoltFile.open(path)) {
+            var keys = new TreeMap<ByteString, KeyValue>(ByteString.unsignedLexicographicalComparator());
+            var cursor = SnapshotReader.bucket(path, file, BucketNames.KEY).cursor();
+            while (cursor.next()) {
+                var pair = KeyValue.parseFrom(cursor.value());
+                if (SnapshotReader.revisionKey(path, cursor.key()).isDelete()) {
+                    keys.remove(pair.getKey());
+                } else if (!pair.getKey().isEmpty()) {
+                    keys.put(pair.getKey(), pair);
+                }
+            }
+            return new NewestState(List.copyOf(keys.values()), SnapshotReader.auth(path, file));
+        } catch (InvalidProtocolBufferException e) {
+            throw new SnapshotException(path + " is damaged: " + e.getMessage());
+        }
+    }
+}

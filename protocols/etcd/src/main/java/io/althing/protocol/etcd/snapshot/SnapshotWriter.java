@@ -1,0 +1,202 @@
+package io.althing.protocol.etcd.snapshot;
+
+import io.althing.format.bolt.BoltWriter;
+import io.althing.store.Store;
+import io.althing.store.StoreSnapshot;
+import io.althing.store.auth.User;
+import io.althing.store.auth.UserRole;
+import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.data.KeyValue;
+import io.althing.store.encoding.KeyspaceId;
+import io.etcd.jetcd.api.AlarmMember;
+import io.etcd.jetcd.api.AlarmType;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+
+/// Writes a store snapshot as etcd's database. Needs memory for the changes of the largest
+/// revision.
+///
+/// The members are left out, because a restore creates a new cluster. So is the cluster version:
+/// etcd accepts a database without one from 3.4 on.
+public final class SnapshotWriter {
+    /// Version of etcd's database format. etcd before 3.6 ignores it.
+    public static final String STORAGE_VERSION = "3.6.0";
+
+    private static final int CORRUPT = 2;
+
+    private final StoreSnapshot storeSnapshot;
+    private final BoltWriter out;
+    private final BooleanSupplier isCancelled;
+
+    /// Revision and place of the last written change.
+    private long revision;
+
+    private long place;
+
+    private SnapshotWriter(StoreSnapshot storeSnapshot, BoltWriter out, BooleanSupplier isCancelled) {
+        this.storeSnapshot = storeSnapshot;
+        this.out = out;
+        this.isCancelled = isCancelled;
+    }
+
+    /// Writes a new file. If this fails, the caller must delete it.
+    ///
+    /// @param isCancelled checked regularly; if true, a [CancellationException] is thrown
+    public static void write(StoreSnapshot storeSnapshot, Path file, BooleanSupplier isCancelled) throws IOException {
+        try (var out = BoltWriter.create(file, BoltWriter.DEFAULT_PAGE_BYTES)) {
+            var writer = new SnapshotWriter(storeSnapshot, out, isCancelled);
+            // Buckets must be written in the order of their names.
+            writer.alarms();
+            writer.audit();
+            writer.modules();
+            writer.auth();
+            out.bucket(BucketNames.CLUSTER);
+            out.bucket(BucketNames.KEY);
+            writer.keys();
+            writer.leases();
+            out.bucket(BucketNames.MEMBERS);
+            out.bucket(BucketNames.MEMBERS_REMOVED);
+            writer.meta();
+            out.finish();
+        }
+    }
+
+    private void refuseIfCancelled() {
+        if (isCancelled.getAsBoolean()) {
+            throw new CancellationException("the snapshot was cancelled");
+        }
+    }
+
+    private static byte[] record(KeyValue pair, long account) {
+        var record = io.etcd.jetcd.api.KeyValue.newBuilder().setKey(AuthRecords.bytes(pair.key()));
+        if (pair.version() > 0) {
+            record.setCreateRevision(pair.createRevision())
+                    .setModRevision(pair.modRevision())
+                    .setVersion(pair.version())
+                    .setValue(AuthRecords.bytes(pair.value()))
+                    .setLease(pair.lease());
+        }
+        if (account != 0) {
+            record.setUnknownFields(AuthRecords.account(account));
+        }
+        return record.build().toByteArray();
+    }
+
+    /// Changes of one revision are numbered in the order in which they were made.
+    private void keys() throws IOException {
+        storeSnapshot.chargedVersions(KeyspaceId.CLIENTS, this::version);
+        // Readers take the revision from the last record. If no key of clients has it, an empty record
+        // carries it, as after a restore with etcd's `--bump-revision`.
+        long present = storeSnapshot.applied().revision();
+        if (present > revision) {
+            out.put(new RevisionKey(present, 0, false).encode(), new byte[0]);
+        }
+    }
+
+    private void version(KeyValue pair, boolean isDelete, long account) throws IOException {
+        refuseIfCancelled();
+        place = pair.modRevision() == revision ? place + 1 : 0;
+        revision = pair.modRevision();
+        out.put(new RevisionKey(revision, place, isDelete).encode(), record(pair, account));
+    }
+
+    private void alarms() throws IOException {
+        out.bucket(BucketNames.ALARM);
+        SortedMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
+        for (MemberAlarm memberAlarm : storeSnapshot.alarms()) {
+            int type = switch (memberAlarm.kind()) {
+                case NO_SPACE -> AlarmType.NOSPACE_VALUE;
+                case CORRUPT -> CORRUPT;
+                case DIVERGED, DISK_FULL -> AlarmType.NONE_VALUE;
+            };
+            if (type == AlarmType.NONE_VALUE) {
+                continue;
+            }
+            var row =
+                    AlarmMember.newBuilder().setMemberID(memberAlarm.memberId()).setAlarmValue(type);
+            rows.put(row.build().toByteArray(), new byte[0]);
+        }
+        put(rows);
+    }
+
+    private void audit() throws IOException {
+        List<byte[][]> rows = new ArrayList<>();
+        storeSnapshot.audit((place, record) -> rows.add(new byte[][] {BucketNames.number(place), record}));
+        if (rows.isEmpty()) {
+            return;
+        }
+        out.bucket(BucketNames.ALTHING_AUDIT);
+        for (byte[][] row : rows) {
+            out.put(row[0], row[1]);
+        }
+    }
+
+    /// etcd ignores buckets that it does not know. A bucket is omitted if it would be empty.
+    private void modules() throws IOException {
+        for (int module : storeSnapshot.modules()) {
+            if (storeSnapshot.hasKeys(module)) {
+                out.bucket(BucketNames.module(module));
+                out.put(BucketNames.FORMAT, BucketNames.number(BucketNames.MODULE_FORMAT));
+                revision = 0;
+                storeSnapshot.chargedVersions(module, this::version);
+            }
+        }
+        revision = 0;
+    }
+
+    private void auth() throws IOException {
+        var authState = storeSnapshot.auth();
+        out.bucket(BucketNames.AUTH);
+        out.put(BucketNames.AUTH_ENABLED, new byte[] {(byte) (authState.isEnabled() ? 1 : 0)});
+        out.put(BucketNames.AUTH_REVISION, BucketNames.number(authState.revision()));
+        out.bucket(BucketNames.AUTH_ROLES);
+        SortedMap<byte[], byte[]> roles = new TreeMap<>(Arrays::compareUnsigned);
+        for (UserRole userRole : authState.roles().values()) {
+            roles.put(BucketNames.name(userRole.name()), AuthRecords.encode(userRole));
+        }
+        put(roles);
+        out.bucket(BucketNames.AUTH_USERS);
+        SortedMap<byte[], byte[]> users = new TreeMap<>(Arrays::compareUnsigned);
+        for (User user : authState.users().values()) {
+            users.put(BucketNames.name(user.name()), AuthRecords.encode(user));
+        }
+        put(users);
+    }
+
+    private void put(SortedMap<byte[], byte[]> rows) throws IOException {
+        for (var row : rows.entrySet()) {
+            out.put(row.getKey(), row.getValue());
+        }
+    }
+
+    private void leases() throws IOException {
+        out.bucket(BucketNames.LEASE);
+        for (Store.Lease lease : storeSnapshot.leases()) {
+            out.put(BucketNames.number(lease.id()), new LeaseRecord(lease, storeSnapshot.isOfModule(lease)).encode());
+        }
+    }
+
+    private void meta() throws IOException {
+        out.bucket(BucketNames.META);
+        out.put(
+                BucketNames.CONSISTENT_INDEX,
+                BucketNames.number(storeSnapshot.applied().index()));
+        if (storeSnapshot.compactedRevision() >= 0) {
+            byte[] compacted = new RevisionKey(storeSnapshot.compactedRevision(), 0, false).encode();
+            if (storeSnapshot.isCompactionDone()) {
+                out.put(BucketNames.FINISHED_COMPACTION, compacted);
+            }
+            // A restore finishes a compaction that is still in progress.
+            out.put(BucketNames.SCHEDULED_COMPACTION, compacted);
+        }
+        out.put(BucketNames.STORAGE_VERSION, BucketNames.name(STORAGE_VERSION));
+        out.put(BucketNames.TERM, BucketNames.number(storeSnapshot.applied().term()));
+    }
+}

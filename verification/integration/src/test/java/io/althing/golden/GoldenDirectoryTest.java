@@ -1,0 +1,180 @@
+package io.althing.golden;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.althing.golden.PackedDirectory.State;
+import io.althing.journal.Journal;
+import io.althing.journal.JournalException;
+import io.althing.journal.JournalOptions;
+import io.althing.journal.disk.LocalDisk;
+import io.althing.node.Member;
+import io.althing.node.MemberStartException;
+import io.althing.node.recovery.LogEntryHandler;
+import io.althing.node.recovery.LogReplay;
+import io.althing.node.request.CommandBatch;
+import io.althing.node.runtime.MemberStartup;
+import io.althing.platform.feature.Features;
+import io.althing.raft.log.EntryKind;
+import io.althing.raft.log.LogEntry;
+import io.althing.store.Store;
+import io.althing.store.cluster.FeatureLevel;
+import io.althing.store.command.Command;
+import io.althing.store.command.CommandResult;
+import io.althing.store.command.RangeQuery;
+import io.althing.store.data.KeyRange;
+import io.althing.store.data.KeyValue;
+import io.althing.store.engine.MemoryDirectory;
+import io.althing.testkit.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// An upgrade needs no snapshot: this build opens the data directory that was committed for each
+/// feature level, and computes the same state from its log as the build that wrote it.
+class GoldenDirectoryTest {
+    private static final String MODULE = "verification/integration";
+    private static final Path FOLDER =
+            Path.of(Files.exists(Path.of(MODULE)) ? MODULE : "").resolve("src/test/resources/golden");
+    private static final String RULE = "The file of a released feature level is never rewritten: keep the behaviour"
+            + " and the bytes of that level, and add a level for the change. To write the file of the newest level,"
+            + " while it is not released: ./althing test --only GoldenDirectoryTest -Dgolden.rewrite=true";
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void rewriteOnRequest(@TempDir Path empty) throws IOException {
+        if (Boolean.getBoolean("golden.rewrite")) {
+            Recording.run(empty);
+            packed(FeatureLevel.NEWEST).pack(empty);
+        }
+        levels().forEach(level -> assertThat(packed(level).file())
+                .as("Each level has a file. " + RULE)
+                .exists());
+    }
+
+    static IntStream levels() {
+        return IntStream.rangeClosed(FeatureLevel.FIRST, FeatureLevel.NEWEST);
+    }
+
+    private static PackedDirectory packed(int level) {
+        return new PackedDirectory(FOLDER.resolve("level-" + level + ".golden"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    void theStoreHasItsHashAndEveryRowIsUnderstood(int level) throws IOException {
+        State committed = packed(level).unpack(directory);
+        try (Store store = PackedDirectory.openStore(directory)) {
+            assertThat(State.of(store)).as(RULE).isEqualTo(committed);
+            assertThat(store.membership().featureLevel()).isEqualTo(level);
+            for (var machine : StoredVersion.machines()) {
+                assertThatCode(() -> machine.checkInvariants(store.keys(machine.number())))
+                        .as("The rows of %s. %s", machine.name(), RULE)
+                        .doesNotThrowAnyException();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    void theLogIsReplayedToTheSameHash(int level) throws Exception {
+        State committed = packed(level).unpack(directory);
+        try (Store stored = PackedDirectory.openStore(directory);
+                LogReplay replay = emptyReplay(directory)) {
+            log(directory, committed).forEach(replay::apply);
+            replay.publish();
+            assertThat(State.of(replay.store()))
+                    .as("%s%n%s", firstDifference(stored, replay.store()), RULE)
+                    .isEqualTo(committed);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("levels")
+    void aMemberStartsOnItAndServesAReadAndAWrite(int level) throws IOException {
+        State committed = packed(level).unpack(directory);
+        try (var cluster = TestCluster.start(1, "--data-dir=" + directory, "--initial-cluster-state=existing")) {
+            Member member = cluster.member(0);
+            KeyRange key = KeyRange.single(CoreScenario.KEY);
+            var read = (CommandResult.Range)
+                    Recording.await(reply -> member.read(CoreScenario.ROOT, RangeQuery.of(key), reply));
+            assertThat(read.pairs()).extracting(KeyValue::value).containsExactly(CoreScenario.VALUE);
+            Command delete = new Command.DeleteRange(key, false).onBehalfOf(CoreScenario.ROOT);
+            var deleted = (CommandResult.Deleted) Recording.await(reply -> member.write(delete, reply));
+            assertThat(deleted.count()).isOne();
+            assertThat(deleted.revision()).isGreaterThan(committed.revision());
+        }
+    }
+
+    @Test
+    void theDirectoriesHaveEveryCommandOperationRecordAndTable() throws Exception {
+        var coverage = new GoldenCoverage();
+        for (int level : levels().toArray()) {
+            Path own = directory.resolve("level-" + level);
+            State committed = packed(level).unpack(own);
+            try (LogReplay replay = emptyReplay(own)) {
+                log(own, committed).forEach(entry -> accepted(entry, replay).forEach(coverage::addAccepted));
+                replay.publish();
+                coverage.addRows(replay.store());
+            }
+        }
+        assertThat(coverage.missing())
+                .as("Add these to the scenario of their feature, beside this test. " + RULE)
+                .isEmpty();
+    }
+
+    /// Applies an entry, and returns its commands that were not refused.
+    private static List<Command> accepted(LogEntry entry, LogReplay replay) {
+        if (entry.kind() != EntryKind.COMMAND) {
+            replay.apply(entry);
+            return List.of();
+        }
+        var batch = CommandBatch.decode(entry.payload());
+        List<Command> commands = LogEntryHandler.decodeCommands(batch);
+        List<CommandResult> results = replay.store().apply(entry.term(), entry.index(), batch.timeMillis(), commands);
+        return IntStream.range(0, commands.size())
+                .filter(i -> Recording.isAccepted(results.get(i)))
+                .mapToObj(commands::get)
+                .toList();
+    }
+
+    private static LogReplay emptyReplay(Path directory) throws MemberStartException {
+        var replay = new LogReplay(new MemoryDirectory().open(), Features.stateMachines());
+        MemberStartup.storedIdentity(directory).orElseThrow().bootstrap().initializeStore(replay.store());
+        return replay;
+    }
+
+    /// Returns the entries that the store has applied. A controller may have proposed more during the stop.
+    private static List<LogEntry> log(Path directory, State committed) throws MemberStartException, JournalException {
+        var identity = MemberStartup.storedIdentity(directory).orElseThrow().identity();
+        try (var journal =
+                Journal.open(new LocalDisk(), directory.resolve("journal"), identity, JournalOptions.DEFAULT)) {
+            assertThat(journal.findings()).isEmpty();
+            return journal.read(journal.start().position().index() + 1, Integer.MAX_VALUE).stream()
+                    .filter(entry -> entry.index() <= committed.index())
+                    .toList();
+        }
+    }
+
+    private static String firstDifference(Store stored, Store replayed) throws IOException {
+        var before = StoredVersion.allOf(stored).iterator();
+        var now = StoredVersion.allOf(replayed).iterator();
+        while (before.hasNext() || now.hasNext()) {
+            Object expected = before.hasNext() ? before.next() : "no more changes";
+            Object actual = now.hasNext() ? now.next() : "no more changes";
+            if (!expected.equals(actual)) {
+                return "The first difference:%n  committed:  %s%n  this build: %s".formatted(expected, actual);
+            }
+        }
+        return "All keys are equal: the difference is in leases, users, members, alarms, the audit log or the hash.";
+    }
+}

@@ -1,6 +1,0 @@
-/// `./althing test`: selects modules and test classes, runs Maven, and reports the slowest ones. It
-/// runs from its sources before anything is built, so it uses only the JDK.
-@NullMarked
-package io.althing.suite;
-
-import org.jspecify.annotations.NullMarked;
