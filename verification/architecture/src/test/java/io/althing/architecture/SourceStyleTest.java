@@ -59,8 +59,11 @@ class SourceStyleTest {
         for (Path file : files(".java")) {
             List<String> lines = Files.readAllLines(file);
             boolean isTest = file.toString().matches(".*/src/(test|integration|acceptance)/.*");
-            if (lines.size() > FILE_LINES_MAX && !isTest) {
-                findings.add(at(file, 0) + lines.size() + " lines; split it");
+            // Comments do not count, so that the limit is never a reason to shorten an explanation.
+            long codeLines =
+                    lines.stream().filter(line -> !line.strip().startsWith("//")).count();
+            if (codeLines > FILE_LINES_MAX && !isTest) {
+                findings.add(at(file, 0) + codeLines + " lines without comments; split it");
             }
             int began = -1;
             for (int i = 0; i < lines.size(); i++) {
