@@ -70,7 +70,7 @@
                 <source>store/src/main/java</source>
                 <source>gossip/src/main/java</source>
                 <source>node/src/main/java</source>
-                <source>core/backup/src/main/java</source>
+                <source>backup/src/main/java</source>
               </sources>
             </configuration>
           </execution>
@@ -86,7 +86,7 @@
                 <source>store/src/test/java</source>
                 <source>gossip/src/test/java</source>
                 <source>node/src/test/java</source>
-                <source>core/backup/src/test/java</source>
+                <source>backup/src/test/java</source>
               </sources>
             </configuration>
           </execution>
@@ -97,7 +97,7 @@
             </goals>
             <configuration>
               <resources>
-                <resource><directory>core/backup/src/test/resources</directory></resource>
+                <resource><directory>backup/src/test/resources</directory></resource>
               </resources>
             </configuration>
           </execution>
