@@ -48,7 +48,7 @@ final class MemberHttpClient implements AutoCloseable {
         return MetricsSample.read(send(endpoint, "/metrics", "", token(endpoint)));
     }
 
-    /// Returns the response of a path such as `/ui/cluster`, which docs/use/console.md describes.
+    /// Returns the response of a path such as `/ui/cluster`, which docs/reference/console.md describes.
     ///
     /// @throws IOException if it cannot be read, for example from a member without the console
     JsonObject console(String endpoint, String path) throws IOException {

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Adds up the traffic of all members, for `/ui/protocols` and `/ui/clients`, which
-/// docs/use/console.md describes. Methods block; call them on virtual threads.
+/// docs/reference/console.md describes. Methods block; call them on virtual threads.
 final class ClusterTraffic {
     private static final Duration FRESH = Duration.ofMillis(500);
 
