@@ -122,13 +122,16 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
 
-    <!-- What every JVM of ours needs, tests included: JNI of RocksDB and Netty's epoll (JEP 472), Unsafe of Netty and protobuf (JEP 498). -->
     <transcripts.rewrite>false</transcripts.rewrite>
     <!-- JVMs that run the test classes of a module side by side: more than one where they mostly wait. -->
     <tests.forks>1</tests.forks>
+    <!-- The JUnit tags whose tests do not run. `./althing test` sets this by its options. -->
+    <tests.excluded>jazzer,thorough</tests.excluded>
+    <tests.agent/>
     <javac.lint>-Xlint:all,-processing,-classfile,-serial,-this-escape,-requires-automatic,-options</javac.lint>
     <!-- Most tests end before the second JIT compiler has paid for itself. -->
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
+    <!-- What every JVM of ours needs, tests included: JNI of RocksDB and Netty's epoll (JEP 472), Unsafe of Netty and protobuf (JEP 498). -->
     <jvm.access>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.access>
   </properties>
 
@@ -811,6 +814,10 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <configuration>
+            <!-- `./althing up` compiles no tests, but Maven still resolves the jars of tests that modules share. -->
+            <skip>false</skip>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -871,7 +878,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.0</version>
           <configuration>
-            <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC ${tests.jit}</argLine>
+            <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC ${tests.jit} ${tests.agent}</argLine>
+            <excludedGroups>${tests.excluded}</excludedGroups>
             <forkCount>${tests.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
@@ -978,6 +986,55 @@
                       <version>${nullaway.version}</version>
                     </path>
                   </annotationProcessorPaths>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- The property names the folder for JaCoCo's programs and data: see the class Coverage in build/. -->
+    <profile>
+      <id>coverage</id>
+      <activation>
+        <property>
+          <name>tests.coverage</name>
+        </property>
+      </activation>
+      <properties>
+        <jacoco.version>0.8.16</jacoco.version>
+        <tests.agent>-javaagent:${tests.coverage}/agent.jar=destfile=${tests.coverage}/tests.exec,includes=io.althing.*,excludes=io.althing.api.*</tests.agent>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>jacoco</id>
+                <inherited>false</inherited>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${tests.coverage}</outputDirectory>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.jacoco</groupId>
+                      <artifactId>org.jacoco.agent</artifactId>
+                      <version>${jacoco.version}</version>
+                      <classifier>runtime</classifier>
+                      <destFileName>agent.jar</destFileName>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.jacoco</groupId>
+                      <artifactId>org.jacoco.cli</artifactId>
+                      <version>${jacoco.version}</version>
+                      <classifier>nodeps</classifier>
+                      <destFileName>report.jar</destFileName>
+                    </artifactItem>
+                  </artifactItems>
                 </configuration>
               </execution>
             </executions>

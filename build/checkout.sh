@@ -1,5 +1,5 @@
-# The commands that ./althing has only in a checkout: build, test, measure and package. They need Maven and Node.js
-# too.
+# The commands that ./althing has only in a checkout: build, test, measure and package. build/maven provides
+# Maven.
 # shellcheck shell=sh disable=SC2154 # the launcher reads this file; it sets root, program and jar
 built_stamp=$program/.built
 bench_jar=$root/verification/bench/target/bench/bench.jar
@@ -19,9 +19,15 @@ commands_of_checkout() {
   dist [--platform linux-aarch64]            create an archive that needs only a JDK, for this platform or another
   install                                    install the SDK, the testkit and the Spring Boot starter into the local Maven
                                              repository, for programs that depend on them
-  test [Maven arguments]                     the whole test suite
+  test [Maven arguments]                     the tests that need no other program, with static analysis
+  test --all [--strict]                      also the tests with real clients, other systems and processes. With
+                                             --strict, a test that is skipped for a missing program fails the run
+  test FOLDER                                only the tests in one folder, such as features/keys
   test --changed [REVISION]                  only modules that changed since REVISION (default HEAD) and those that use them
   test --only CLASS[#METHOD]                 one test class
+  test --coverage                            also report which lines the tests execute
+  format                                     format the Java code
+  outdated                                   list the libraries and Maven plugins that have a newer release
   bench [--peers etcd,zookeeper] [...]       compare with the replaced systems, or measure a running cluster
   sim --seeds N | --seed S [--trace]         run simulated clusters with injected faults
   sim gossip [AGENTS ...]                    measure the gossip of simulated agents
@@ -37,12 +43,7 @@ COMMANDS
 
 version() { sed -n 's:^  <version>\(.*\)</version>$:\1:p' "$root/pom.xml"; }
 
-need_maven() {
-    command -v mvn >/dev/null 2>&1 && return
-    say 'althing: Maven (mvn) is not on PATH; it is needed to build.'
-    say '  Debian, Ubuntu:  apt-get install maven        macOS:  brew install maven        https://maven.apache.org/download.cgi'
-    exit 1
-}
+maven() { "$root/build/maven" "$@"; }
 
 # The console and the docs are built again only when their sources change; only that needs Node.js.
 need_node() {
@@ -58,24 +59,27 @@ need_node() {
 }
 
 # Folders are compared too, as only they show deleted files.
-is_build_current() {
+is_code_current() {
     [ -f "$jar" ] && [ -f "$built_stamp" ] || return 1
-    [ -z "$(cd "$root" && find pom.xml api core platform features protocols formats programs sdk/tasks sdk/java \
-        docs ./*.md ops/README.md examples/README.md \
-        -type d \( -name target -o -name node_modules -o -path '*/src/test' \) -prune -o -newer "$built_stamp" \
-        \( -name pom.xml -o -name package-lock.json -o -name vite.config.ts -o -name generate-api.mjs -o -path '*/src/main/*' \
-        -o -path 'docs/*' -o -name '*.md' \) -print 2>/dev/null)" ]
+    [ -z "$(cd "$root" && find pom.xml api core features formats platform programs protocols sdk/java sdk/tasks \
+        -type d \( -name target -o -path programs/console -o \( -path '*/src/*' ! -path '*/src/main' ! -path '*/src/main/*' \) \) -prune \
+        -o -newer "$built_stamp" \( -name pom.xml -o -path '*/src/main/*' \) -print 2>/dev/null)" ]
+}
+
+# The jar of the console has its own sources and the pages of the docs.
+is_console_current() {
+    [ -z "$(cd "$root" && find docs ./*.md ./*/README.md programs/console/pom.xml programs/console/src/main \
+        -newer "$built_stamp" -print 2>/dev/null)" ]
 }
 
 # Builds a module and its dependencies with Maven: package TITLE MODULE [more arguments for Maven]. The output goes to a
 # log, whose errors are shown after a failure.
 package() {
-    need_maven
     need_node
     mkdir -p "$root/target" || exit 1
     build_log=$root/target/build.log what=$1
     shift
-    if ! (cd "$root" && with_progress "Building $what" "$build_log" mvn -B -DskipTests -Dspotless.check.skip=true -am package -pl "$@"); then
+    if ! (cd "$root" && with_progress "Building $what" "$build_log" maven -B -T 1C -Dmaven.test.skip -DskipTests -Danalysis.skip -am package -pl "$@"); then
         grep -v '^\[INFO\]' "$build_log" | tail -n 60 >&2
         fail "the build failed; all of its output is in $build_log"
     fi
@@ -94,10 +98,18 @@ package_if_changed() {
 }
 
 build_program() {
-    ! is_build_current || return 0
+    is_code_current && is_console_current && return 0
     mkdir -p "$root/target" && : >"$root/target/build.started" || exit 1
-    package Althing server
-    [ -f "$jar" ] || fail "the build succeeded but created no $jar"
+    if is_code_current; then
+        package 'the console and the docs' programs/console
+        # Running members keep the old file open, so it is replaced and not overwritten.
+        console_jar=althing-console-$(version).jar
+        cp "$root/programs/console/target/$console_jar" "$program/$console_jar.new" \
+            && mv "$program/$console_jar.new" "$program/lib/$console_jar" || exit 1
+    else
+        package Althing programs/server
+        [ -f "$jar" ] || fail "the build succeeded but created no $jar"
+    fi
     # The stamp has the time at which the build began, so a file saved during the build counts as newer.
     touch -r "$root/target/build.started" "$built_stamp"
 }
@@ -177,11 +189,22 @@ install_artifacts() {
 
 run_tests() {
     find_jdk
-    need_maven
     need_node
     say "Testing with JDK $(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release") in $JAVA_HOME"
     cd "$root" || exit 1
     exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC build/src/main/java/io/althing/build/TestCommand.java "$@"
+}
+
+format() {
+    [ $# -eq 0 ] || misused "format does not know '$1'."
+    find_jdk
+    cd "$root" && maven -B -q -N spotless:apply
+}
+
+outdated() {
+    [ $# -eq 0 ] || misused "outdated does not know '$1'."
+    find_jdk
+    cd "$root" && maven -B -ntp versions:display-dependency-updates versions:display-plugin-updates
 }
 
 bench() {
@@ -218,10 +241,10 @@ fuzz() {
         shift 2
     done
     find_jdk
-    package 'the fuzzers' verification/fuzz
+    build_program
     say "Fuzzing with $fuzzers for $minutes min each, from seed $seed ..."
     cd "$root" || exit 1
-    exec mvn -q -B -Dspotless.check.skip=true -pl verification/integration -am test "-Dtest=$fuzzers" \
+    exec build/maven -q -B -Danalysis.skip -pl verification/integration -am test "-Dtest=$fuzzers" \
         -Dsurefire.failIfNoSpecifiedTests=false -Dtests.jit= \
         "-Dalthing.fuzz.minutes=$minutes" "-Dalthing.fuzz.seed=$seed"
 }
@@ -234,10 +257,9 @@ spring_example() {
 
 # Downloads a database from Maven's repository and unpacks it to $databases/new: unpack_database GROUP:ARTIFACT:VERSION
 unpack_database() {
-    need_maven
     rm -rf "$databases/new" && mkdir -p "$databases/new" || exit 1
     (cd "$root" && with_progress "Downloading ${1%:*}" "$databases/download.log" \
-        mvn -q -B -N dependency:copy "-Dartifact=$1" "-DoutputDirectory=$databases/new") \
+        maven -q -B -N dependency:copy "-Dartifact=$1" "-DoutputDirectory=$databases/new") \
         || fail "no download; all output of Maven is in $databases/download.log"
     (cd "$databases/new" && "$JAVA_HOME/bin/jar" xf ./*.jar && rm ./*.jar) || exit 1
 }
@@ -294,6 +316,8 @@ run_in_checkout() {
         dist) dist "$@" ;;
         install) install_artifacts "$@" ;;
         test) run_tests "$@" ;;
+        format) format "$@" ;;
+        outdated) outdated "$@" ;;
         bench) bench "$@" ;;
         sim) sim "$@" ;;
         chaos) chaos "$@" ;;

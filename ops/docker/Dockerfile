@@ -6,7 +6,7 @@ COPY --from=node /usr/local/lib/node_modules /usr/local/lib/node_modules
 RUN ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm
 WORKDIR /source
 COPY . .
-RUN mvn -q -B -DskipTests -Dspotless.check.skip=true -pl programs/server -am package \
+RUN mvn -q -B -Dmaven.test.skip -DskipTests -Danalysis.skip -pl programs/server -am package \
  && java build/src/main/java/io/althing/build/NativeLibraries.java "linux-$(uname -m)" programs/server/target/althing
 
 FROM eclipse-temurin:25-jre

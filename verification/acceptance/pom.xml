@@ -11,6 +11,8 @@
   <artifactId>althing-acceptance</artifactId>
 
   <properties>
+    <!-- Only the complete suite builds and tests this module. -->
+    <tests.extended>true</tests.extended>
     <!-- Files outside of this module that its tests read. -->
     <tests.read>althing build ops docs/start docs/use/java-sdk.md</tests.read>
     <skipTests>false</skipTests>

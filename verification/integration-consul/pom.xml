@@ -12,6 +12,8 @@
   <artifactId>althing-integration-consul</artifactId>
 
   <properties>
+    <!-- Only the complete suite builds and tests this module. -->
+    <tests.extended>true</tests.extended>
     <tests.forks>2</tests.forks>
     <!-- With `all`, the tests of Consul's client for Go are downloaded if they are not in Go's module cache. -->
     <consul.tests>short</consul.tests>

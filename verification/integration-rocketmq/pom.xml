@@ -12,6 +12,8 @@
   <artifactId>althing-integration-rocketmq</artifactId>
 
   <properties>
+    <!-- Only the complete suite builds and tests this module. -->
+    <tests.extended>true</tests.extended>
     <classic-client.version>5.5.1</classic-client.version>
     <old-client.version>4.5.2</old-client.version>
   </properties>

@@ -12,6 +12,8 @@
   <artifactId>althing-integration-seata</artifactId>
 
   <properties>
+    <!-- Only the complete suite builds and tests this module. -->
+    <tests.extended>true</tests.extended>
     <!-- The one of the client. -->
     <spring5.version>5.3.39</spring5.version>
   </properties>

@@ -12,6 +12,8 @@
   <artifactId>althing-integration-zookeeper</artifactId>
 
   <properties>
+    <!-- Only the complete suite builds and tests this module. -->
+    <tests.extended>true</tests.extended>
     <tests.forks>2</tests.forks>
     <tests.read>docs/move-from/zookeeper.md</tests.read>
     <!-- The list of tests in protocols/zookeeper/src/integration/suites: `short`, or `all`. -->

@@ -16,8 +16,6 @@
     <!-- Files outside this module that its tests read. -->
     <tests.read>docs/use/java-sdk.md docs/use/transactions.md</tests.read>
     <tests.forks>3</tests.forks>
-    <!-- Jazzer takes 20 s of CPU time to instrument the classes. Without it, the tests named "slice" try the same inputs. -->
-    <fuzz.excluded>jazzer</fuzz.excluded>
   </properties>
 
   <dependencies>
@@ -225,7 +223,7 @@
 
   <build>
     <plugins>
-      <!-- SourceFoldersTest fails if a folder is missing here. -->
+      <!-- MavenModulesTest fails if a folder is missing here. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -440,7 +438,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <excludedGroups>${fuzz.excluded}</excludedGroups>
           <systemPropertyVariables>
             <althing.program>${project.basedir}/../../programs/server/target/althing</althing.program>
           </systemPropertyVariables>
@@ -450,6 +447,7 @@
   </build>
 
   <profiles>
+    <!-- Jazzer needs 20 s of CPU time to instrument the classes, so the suite leaves it out. The tests named "slice" try the same inputs. -->
     <profile>
       <id>jazzer</id>
       <activation>
@@ -458,7 +456,7 @@
         </property>
       </activation>
       <properties>
-        <fuzz.excluded/>
+        <tests.excluded/>
         <!-- Jazzer instruments the fuzzed code from within the process, and runs for minutes with both compilers. -->
         <tests.jit>-XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf=true</tests.jit>
       </properties>

@@ -1,7 +1,6 @@
 package io.althing.build;
 
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -17,11 +16,6 @@ final class BuildTimes {
     /// Example: `Tests run: 5, …, Skipped: 0, Time elapsed: 0.321 s -- in
     /// io.althing.client.AskedTest`.
     private static final Pattern CLASS = Pattern.compile("Tests run: .*, Time elapsed: ([\\d.]+) s .*-- in (\\S+)");
-
-    /// The check of the formatting is the last goal of a module. It prints this line at its end.
-    private static final String FORMATTED = "Spotless.Java is keeping";
-
-    private static final String FORMATTING = "spotless:check";
 
     private record Running(String goal, long startNanos) {}
 
@@ -45,8 +39,6 @@ final class BuildTimes {
             if (!testClass.group(2).contains("$")) {
                 classes.merge(testClass.group(2), seconds(testClass.group(1)), Duration::plus);
             }
-        } else if (line.contains(FORMATTED)) {
-            endFormatting(nowNanos);
         }
     }
 
@@ -54,15 +46,6 @@ final class BuildTimes {
     void readClusterStart(String line) {
         String[] words = line.split(" ", 2);
         clusters.merge(words[1], Duration.ofMillis(Long.parseLong(words[0])), Duration::plus);
-    }
-
-    /// The line names no module. Modules without Java files do not print it, so the latest start is the most
-    /// likely one; among the others the sum is the same for every choice.
-    private void endFormatting(long nowNanos) {
-        running.entrySet().stream()
-                .filter(each -> each.getValue().goal().equals(FORMATTING))
-                .max(Comparator.comparingLong(each -> each.getValue().startNanos()))
-                .ifPresent(latest -> end(latest.getKey(), nowNanos));
     }
 
     private void end(String module, long nowNanos) {
@@ -78,7 +61,7 @@ final class BuildTimes {
 
     /// Returns the time of each goal, such as `compiler:testCompile`, summed over all modules. A
     /// goal ends when the next one of its module begins. Maven does not print the end of a module
-    /// in a parallel build, so its last goal is counted only if that checks the formatting.
+    /// in a parallel build, so its last goal is not counted.
     Map<String, Duration> goals() {
         return goals;
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -13,6 +14,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
 import org.w3c.dom.Node;
+import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /// The modules of a checkout, each after its dependencies.
@@ -42,7 +44,31 @@ record MavenModules(List<MavenModule> all) {
         Set<String> reads = texts(pom, "properties", "tests.read")
                 .flatMap(names -> Stream.of(names.split("\\s+")))
                 .collect(Collectors.toSet());
-        return new MavenModule(folder, text(pom, "artifactId"), dependencies, reads);
+        List<String> sources = new ArrayList<>(List.of("src/main/java", "src/test/java", "src/test/kotlin"));
+        for (String tag : List.of("source", "root", "testSourceDirectory")) {
+            NodeList elements = pom.getElementsByTagName(tag);
+            for (int i = 0; i < elements.getLength(); i++) {
+                sources.add(elements.item(i).getTextContent().strip().replace("${project.basedir}/", ""));
+            }
+        }
+        Map<Boolean, List<String>> byIsMain = sources.stream()
+                .map(source -> Path.of(folder, source).normalize().toString())
+                .distinct()
+                .collect(Collectors.partitioningBy(source -> source.matches(".*/src/(main|simulation)/.*")));
+        return new MavenModule(
+                folder,
+                text(pom, "artifactId"),
+                dependencies,
+                reads,
+                byIsMain.getOrDefault(true, List.of()),
+                byIsMain.getOrDefault(false, List.of()),
+                texts(pom, "properties", "tests.extended").anyMatch("true"::equals));
+    }
+
+    /// Returns the modules that `./althing test` builds and tests without `--all`.
+    MavenModules withoutExtended() {
+        return new MavenModules(
+                all.stream().filter(module -> !module.isExtended()).toList());
     }
 
     private static Element pom(Path folder) throws IOException {
@@ -90,16 +116,16 @@ record MavenModules(List<MavenModule> all) {
         Set<String> changed = new HashSet<>();
         List<MavenModule> affected = new ArrayList<>();
         for (MavenModule mavenModule : all) {
-            List<String> own = files.stream().filter(mavenModule::contains).toList();
+            boolean isTestChanged = files.stream().anyMatch(mavenModule::isTestFile);
             boolean isMainChanged = mavenModule.dependencies().stream().anyMatch(changed::contains)
-                    || own.stream().anyMatch(file -> !file.startsWith(mavenModule.folder() + "/src/test/"));
+                    || files.stream().anyMatch(mavenModule::isMainFile);
             if (isMainChanged) {
                 changed.add(mavenModule.artifact());
             }
-            if (isMainChanged || !own.isEmpty()) {
+            if (isMainChanged || isTestChanged) {
                 changed.add(mavenModule.artifact() + TESTS);
             }
-            if (isMainChanged || !own.isEmpty() || files.stream().anyMatch(mavenModule::reads)) {
+            if (isMainChanged || isTestChanged || files.stream().anyMatch(mavenModule::reads)) {
                 affected.add(mavenModule);
             }
         }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 /// One run of `./althing test`.
 final class TestRun {
     private static final String FOLDER = "target/suite";
+    private static final String FORMATTING_LOG = FOLDER + "/formatting.log";
     private static final long PROGRESS_SECONDS = 15;
 
     private final Path checkout;
@@ -28,73 +30,154 @@ final class TestRun {
         this.out = out;
     }
 
-    /// Selects tests, runs Maven, and prints the slowest test classes, the crashes of JVMs and, last
-    /// of all, the tests that failed.
+    /// Selects tests, runs Maven, and prints the slowest test classes, the crashes of JVMs, the
+    /// unexpected skips and, last of all, the tests that failed.
     ///
-    /// @return Maven's exit code
+    /// @return 0 if all selected tests and checks have passed
     /// @throws IllegalArgumentException if the arguments select no test
     int run(List<String> arguments) throws IOException, InterruptedException {
-        List<String> maven = new ArrayList<>(List.of("mvn", "-B", "-ntp", "-T", "3", "verify"));
-        TestSelection testSelection = TestSelection.ALL;
-        String only = "";
-        for (int i = 0; i < arguments.size(); i++) {
-            boolean hasValue = i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-");
-            switch (arguments.get(i)) {
-                case "--changed" -> testSelection = changedSince(hasValue ? arguments.get(++i) : "HEAD");
-                case "--only" -> {
-                    if (!hasValue) {
-                        throw new IllegalArgumentException("--only needs the name of a test class, such as QuorumTest");
-                    }
-                    only = arguments.get(++i);
-                    testSelection = TestSelection.of(only, MavenModules.of(checkout), checkout);
-                }
-                default -> maven.add(arguments.get(i));
-            }
-        }
-        maven.addAll(testSelection.maven());
+        TestOptions options = TestOptions.parse(arguments);
+        MavenModules everything = MavenModules.of(checkout);
+        MavenModules modules = options.isAll() ? everything : everything.withoutExtended();
+        TestSelection selection = select(options, modules);
         Path starts = Files.createTempFile("althing-cluster-starts", ".txt");
         starts.toFile().deleteOnExit();
-        maven.add("-Dalthing.starts=" + starts);
-        printLeftOut(testSelection);
+        List<String> command = mavenCommand(options, selection);
+        command.add("-Dalthing.starts=" + starts);
+        printLeftOut(options, selection);
+
+        Optional<Process> formatting = Optional.empty();
+        if (options.hasAnalysis()) {
+            AnalysedClasses.deleteOthers(everything, checkout);
+            formatting = Optional.of(startFormattingCheck());
+        }
         BuildTimes buildTimes = new BuildTimes();
         FailedTests failedTests = new FailedTests();
         FileTime start = FileTime.from(Instant.now());
         long startNanos = System.nanoTime();
-        int exitCode = run(maven, buildTimes, failedTests);
+        boolean hasPassed = run(command, buildTimes, failedTests) == 0;
+        if (options.hasAnalysis() && hasPassed) {
+            AnalysedClasses.record(everything, checkout);
+        }
+
         Files.readAllLines(starts).forEach(buildTimes::readClusterStart);
         BuildTimesReport page = new BuildTimesReport(buildTimes, System.nanoTime() - startNanos);
         page.writeTo(checkout.resolve(FOLDER).resolve("times.md"));
         out.print(page.slowest());
+        if (options.hasCoverage() && !buildTimes.classes().isEmpty()) {
+            out.print(new Coverage(checkout).report(modules));
+        }
         out.print(CrashReports.since(start, checkout));
-        printLeftOut(testSelection);
+        printLeftOut(options, selection);
+        hasPassed &= reportSkips(options, SkippedTests.unexpectedSince(start, modules, checkout));
+        hasPassed &= formatting.isEmpty() || reportFormatting(formatting.get());
         out.print(failedTests.summary());
         // A quiet Maven does not print which tests ran.
-        boolean isQuiet = maven.contains("-q") || maven.contains("--quiet");
-        if (exitCode == 0 && !only.isEmpty() && !isQuiet && buildTimes.classes().isEmpty()) {
-            throw new IllegalArgumentException("no test ran for " + only + ": check the package and the method");
+        boolean isQuiet = command.contains("-q") || command.contains("--quiet");
+        if (hasPassed
+                && !options.hasAnalysis()
+                && !isQuiet
+                && buildTimes.classes().isEmpty()) {
+            throw new IllegalArgumentException(
+                    options.scope() instanceof TestOptions.OneClass(String name)
+                            ? "no test ran for " + name + ": check the package and the method"
+                            : "no test ran, because all tests of this folder need --all");
         }
-        return exitCode;
+        return hasPassed ? 0 : 1;
     }
 
-    private void printLeftOut(TestSelection testSelection) {
-        if (!testSelection.leftOut().isEmpty()) {
-            out.println("Not tested: " + testSelection.leftOut() + ".");
+    private TestSelection select(TestOptions options, MavenModules modules) throws IOException, InterruptedException {
+        Path list = checkout.resolve(FOLDER).resolve("classes");
+        TestSelection selection = switch (options.scope()) {
+            case TestOptions.Everything _ -> TestSelection.ALL;
+            case TestOptions.ChangedSince(String revision) ->
+                TestSelection.ofModules(changedSince(revision, modules), modules, checkout, list);
+            case TestOptions.OneClass(String name) -> TestSelection.ofClass(name, modules, checkout);
+            case TestOptions.Folder(String path) -> TestSelection.ofFolder(path, modules, checkout, list);
+        };
+        return selection.equals(TestSelection.ALL) && !options.isAll() ? TestSelection.ofLevel(modules) : selection;
+    }
+
+    private List<String> mavenCommand(TestOptions options, TestSelection selection) throws IOException {
+        // Only the tests of --all start the packaged program, so a quick run does not build jars.
+        String phase = options.isAll() || options.hasAnalysis() ? "verify" : "test";
+        List<String> command = new ArrayList<>(List.of(maven(), "-B", "-ntp", "-T", "3", phase));
+        command.add("-Dtests.excluded=" + options.excludedTags());
+        if (options.isAll()) {
+            command.add("-Dtests.all");
+        }
+        if (!options.hasAnalysis()) {
+            command.add("-Danalysis.skip");
+        }
+        if (options.hasCoverage()) {
+            command.add(new Coverage(checkout).prepare());
+        }
+        command.addAll(options.maven());
+        command.addAll(selection.maven());
+        return command;
+    }
+
+    private String maven() {
+        return checkout.resolve("build/maven").toString();
+    }
+
+    /// The check runs beside the build, whose first modules leave a core idle.
+    private Process startFormattingCheck() throws IOException {
+        Files.createDirectories(checkout.resolve(FOLDER));
+        Process process = new ProcessBuilder(maven(), "-B", "-q", "-N", "spotless:check")
+                .directory(checkout.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(checkout.resolve(FORMATTING_LOG).toFile())
+                .start();
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
+        return process;
+    }
+
+    /// Waits for the check of the formatting, and returns whether it has passed.
+    private boolean reportFormatting(Process check) throws IOException, InterruptedException {
+        if (check.waitFor() == 0) {
+            return true;
+        }
+        out.print(Files.readString(checkout.resolve(FORMATTING_LOG)));
+        out.println("The check of the formatting has failed. './althing format' formats the code.");
+        return false;
+    }
+
+    /// Prints the tests that were skipped unexpectedly, and returns whether the run may still pass.
+    private boolean reportSkips(TestOptions options, List<String> skipped) {
+        if (skipped.isEmpty()) {
+            return true;
+        }
+        out.println("Skipped tests that " + SkippedTests.EXPECTED + " does not list: " + skipped.size());
+        skipped.forEach(test -> out.println("  " + test));
+        if (!options.isAll()) {
+            out.println("No test may be skipped without --all. Tag a test that needs a program as \"extended\".");
+        } else if (options.isStrict()) {
+            out.println("With --strict, they fail the run.");
+        }
+        return options.isAll() && !options.isStrict();
+    }
+
+    private void printLeftOut(TestOptions options, TestSelection selection) {
+        if (!selection.leftOut().isEmpty()) {
+            out.println("Not tested: " + selection.leftOut() + ".");
+        }
+        if (!options.isAll()) {
+            out.println("Tests with real clients, other systems and processes run only with --all.");
         }
     }
 
-    private TestSelection changedSince(String base) throws IOException, InterruptedException {
+    private List<MavenModule> changedSince(String base, MavenModules modules) throws IOException, InterruptedException {
         List<String> files = Stream.concat(
                         git("diff", "--name-only", "--no-renames", base, "--").stream(),
                         git("ls-files", "--others", "--exclude-standard").stream())
                 .toList();
-        MavenModules mavenModules = MavenModules.of(checkout);
-        List<MavenModule> affected = mavenModules.affectedBy(files);
+        List<MavenModule> affected = modules.affectedBy(files);
         if (affected.isEmpty()) {
             throw new IllegalArgumentException(
                     "no test depends on the changes since " + base + "; name another revision after --changed");
         }
-        return TestSelection.of(
-                affected, mavenModules, checkout, checkout.resolve(FOLDER).resolve("classes"));
+        return affected;
     }
 
     private List<String> git(String... arguments) throws IOException, InterruptedException {

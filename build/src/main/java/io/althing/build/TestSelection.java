@@ -19,82 +19,108 @@ record TestSelection(List<String> maven, String leftOut) {
     /// The names by which Surefire identifies a test class.
     private static final String TEST_FILE = "(Test.*|.*Tests?|.*TestCase)\\.(java|kt)";
 
-    /// Selects the tests of modules. Modules that these need are built, but not tested.
+    /// @param source the folder that contains the package of the class
+    /// @param file relative to `source`
+    private record TestClass(MavenModule module, Path source, Path file) {
+        String name() {
+            return file.getFileName().toString().replaceFirst("\\..*", "");
+        }
+    }
+
+    /// Selects the tests of modules. The modules that these need are built, but not tested.
     ///
     /// @param list a file to write, which Surefire reads
-    static TestSelection of(List<MavenModule> selected, MavenModules mavenModules, Path checkout, Path list)
+    static TestSelection ofModules(List<MavenModule> selected, MavenModules modules, Path checkout, Path list)
             throws IOException {
-        if (selected.equals(mavenModules.all())) {
+        if (selected.equals(modules.all())) {
             return ALL;
         }
-        List<String> classes = new ArrayList<>();
-        for (MavenModule mavenModule : selected) {
-            testFiles(checkout, mavenModule).forEach((file -> classes.add(file.toString())));
-        }
-        // Without any pattern Surefire would run all tests.
-        classes.add("none");
-        Files.createDirectories(list.getParent());
-        Files.write(list, classes);
-        String others = mavenModules.all().stream()
-                .filter(mavenModule -> !selected.contains(mavenModule))
+        String others = modules.all().stream()
+                .filter(module -> !selected.contains(module))
                 .map(MavenModule::folder)
                 .collect(Collectors.joining(", "));
-        return new TestSelection(
-                List.of("-Dsurefire.includesFile=" + list, "-am", "-pl", folders(selected)), "the tests of " + others);
+        return of(testClasses(selected, checkout), selected, list, "the tests of " + others);
     }
 
-    private static String folders(List<MavenModule> mavenModules) {
-        return mavenModules.stream().map(MavenModule::folder).collect(Collectors.joining(","));
-    }
-
-    /// Returns the files of test classes below their source folder.
-    private static List<Path> testFiles(Path checkout, MavenModule mavenModule) throws IOException {
-        List<Path> found = new ArrayList<>();
-        for (String language : List.of("java", "kotlin")) {
-            Path sources =
-                    checkout.resolve(mavenModule.folder()).resolve("src/test").resolve(language);
-            if (Files.isDirectory(sources)) {
-                try (Stream<Path> files = Files.walk(sources)) {
-                    files.filter(file -> file.getFileName().toString().matches(TEST_FILE))
-                            .map(sources::relativize)
-                            .sorted()
-                            .forEach(found::add);
-                }
-            }
+    /// Selects the tests whose sources are below a folder, whichever module compiles them.
+    ///
+    /// @param list a file to write, which Surefire reads
+    /// @throws IllegalArgumentException if the folder has no tests
+    static TestSelection ofFolder(String folder, MavenModules modules, Path checkout, Path list) throws IOException {
+        Path wanted = checkout.resolve(folder).normalize();
+        if (!Files.isDirectory(wanted)) {
+            throw new IllegalArgumentException("there is no folder " + folder + "; name one such as features/keys");
         }
-        return found;
+        List<TestClass> classes = testClasses(modules.all(), checkout).stream()
+                .filter(each -> each.source().resolve(each.file()).startsWith(wanted))
+                .toList();
+        if (classes.isEmpty()) {
+            throw new IllegalArgumentException(folder + " has no tests at this level; try --all");
+        }
+        List<MavenModule> owners =
+                classes.stream().map(TestClass::module).distinct().toList();
+        return of(classes, owners, list, "the tests outside " + folder + ", static analysis and formatting");
+    }
+
+    private static TestSelection of(List<TestClass> classes, List<MavenModule> modules, Path list, String leftOut)
+            throws IOException {
+        // Without any pattern, Surefire would run all tests.
+        List<String> patterns = Stream.concat(
+                        classes.stream().map(each -> each.file().toString()), Stream.of("none"))
+                .toList();
+        Files.createDirectories(list.getParent());
+        Files.write(list, patterns);
+        return new TestSelection(List.of("-Dsurefire.includesFile=" + list, "-am", "-pl", folders(modules)), leftOut);
     }
 
     /// Selects one test class, or one method of it.
     ///
     /// @param name `CLASS` or `CLASS#METHOD`, with or without its package
     /// @throws IllegalArgumentException if there is no such class
-    static TestSelection of(String name, MavenModules mavenModules, Path checkout) throws IOException {
+    static TestSelection ofClass(String name, MavenModules modules, Path checkout) throws IOException {
         String wanted = name.replaceFirst("#.*", "").replaceFirst(".*\\.", "");
-        List<MavenModule> having = new ArrayList<>();
-        List<String> similar = new ArrayList<>();
-        for (MavenModule mavenModule : mavenModules.all()) {
-            for (Path file : testFiles(checkout, mavenModule)) {
-                String found = file.getFileName().toString().replaceFirst("\\..*", "");
-                if (found.equals(wanted)) {
-                    having.add(mavenModule);
-                } else if (found.toLowerCase(Locale.ROOT).contains(wanted.toLowerCase(Locale.ROOT))) {
-                    similar.add(found);
+        List<TestClass> classes = testClasses(modules.all(), checkout);
+        List<MavenModule> owners = classes.stream()
+                .filter(each -> each.name().equals(wanted))
+                .map(TestClass::module)
+                .distinct()
+                .toList();
+        if (owners.isEmpty()) {
+            String similar = classes.stream()
+                    .map(TestClass::name)
+                    .filter(each -> each.toLowerCase(Locale.ROOT).contains(wanted.toLowerCase(Locale.ROOT)))
+                    .collect(Collectors.joining(", "));
+            throw new IllegalArgumentException(
+                    "unknown test class " + wanted + (similar.isEmpty() ? "" : "; did you mean " + similar + "?"));
+        }
+        return new TestSelection(
+                List.of("-Dtest=" + name, "-Dsurefire.failIfNoSpecifiedTests=false", "-am", "-pl", folders(owners)),
+                "all other tests, static analysis and formatting");
+    }
+
+    /// Selects all tests of these modules, and builds no other module.
+    static TestSelection ofLevel(MavenModules modules) {
+        return new TestSelection(List.of("-pl", ".," + folders(modules.all())), "");
+    }
+
+    private static String folders(List<MavenModule> modules) {
+        return modules.stream().map(MavenModule::folder).collect(Collectors.joining(","));
+    }
+
+    private static List<TestClass> testClasses(List<MavenModule> modules, Path checkout) throws IOException {
+        List<TestClass> found = new ArrayList<>();
+        for (MavenModule module : modules) {
+            for (String folder : module.testSources()) {
+                Path source = checkout.resolve(folder);
+                if (Files.isDirectory(source)) {
+                    try (Stream<Path> files = Files.walk(source)) {
+                        files.filter(file -> file.getFileName().toString().matches(TEST_FILE))
+                                .sorted()
+                                .forEach(file -> found.add(new TestClass(module, source, source.relativize(file))));
+                    }
                 }
             }
         }
-        if (having.isEmpty()) {
-            throw new IllegalArgumentException("unknown test class " + wanted
-                    + (similar.isEmpty() ? "" : "; did you mean " + String.join(", ", similar) + "?"));
-        }
-        return new TestSelection(
-                List.of(
-                        "-Dtest=" + name,
-                        "-Dsurefire.failIfNoSpecifiedTests=false",
-                        "-Dspotless.check.skip",
-                        "-am",
-                        "-pl",
-                        folders(having)),
-                "all other tests, and the formatting of the code");
+        return found;
     }
 }

@@ -50,18 +50,6 @@ class BuildTimesTest {
     }
 
     @Test
-    void formattingIsMeasuredAlthoughNoGoalFollows() {
-        BuildTimes buildTimes = new BuildTimes();
-        buildTimes.read("[INFO] --- spotless-maven-plugin:3.11.0:check (default) @ althing ---", 0);
-        buildTimes.read("[INFO] --- spotless-maven-plugin:3.11.0:check (default) @ althing-raft ---", 10 * SECOND);
-        buildTimes.read("[INFO] --- spotless-maven-plugin:3.11.0:check (default) @ althing-api ---", 11 * SECOND);
-        buildTimes.read("[INFO] Spotless.Java is keeping 21 files clean", 13 * SECOND);
-        buildTimes.read("[INFO] Spotless.Java is keeping 12 files clean", 15 * SECOND);
-
-        assertThat(buildTimes.goals()).isEqualTo(Map.of("spotless:check", Duration.ofSeconds(7)));
-    }
-
-    @Test
     void eachClassIsCountedOnceAndByItself() {
         BuildTimes buildTimes = new BuildTimes();
         for (String name : List.of("a.TlsTest", "b.TlsTest", "b.StorageTest$InS3", "b.StorageTest")) {

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// A small checkout for tests: `server` depends on `raft`, the tests of `shop` use those of
-/// `server` and read a page of `docs`.
+/// `server` and read a page of `docs`. `shop` also compiles the integration tests of `raft`.
 final class Checkout {
     private Checkout() {}
 
@@ -21,7 +21,8 @@ final class Checkout {
                 """);
         write(root, "shop/pom.xml", """
                 <project><artifactId>shop</artifactId><properties><tests.read>docs/shop.md
-                ops</tests.read></properties><dependencies>
+                ops</tests.read><tests.extended>true</tests.extended></properties>
+                <build><sources><source>../raft/src/integration/java</source></sources></build><dependencies>
                 <dependency><groupId>org.else</groupId><artifactId>althing-raft</artifactId></dependency>
                 <dependency><groupId>io.althing</groupId><artifactId>althing-server</artifactId>
                 <type>test-jar</type></dependency>
@@ -31,12 +32,13 @@ final class Checkout {
         write(root, "raft/src/test/java/io/althing/raft/Cluster.java", "");
         write(root, "server/src/test/java/io/althing/server/ConfigTest.java", "");
         write(root, "shop/src/test/kotlin/shop/SaleTest.kt", "");
+        write(root, "raft/src/integration/java/io/althing/raft/FailoverTest.java", "");
         return root;
     }
 
-    private static void write(Path root, String file, String text) throws IOException {
+    static Path write(Path root, String file, String text) throws IOException {
         Path path = root.resolve(file);
         Files.createDirectories(path.getParent());
-        Files.writeString(path, text);
+        return Files.writeString(path, text);
     }
 }

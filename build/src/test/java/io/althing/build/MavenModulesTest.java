@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -39,6 +40,7 @@ class MavenModulesTest {
     @Test
     void aChangeOfTestsAffectsThoseThatUseTheseTests() {
         assertThat(affectedBy("raft/src/test/java/QuorumTest.java")).containsExactly("raft");
+        assertThat(affectedBy("raft/src/integration/resources/script.txt")).containsExactly("shop");
         assertThat(affectedBy("server/src/test/java/ServerTest.java")).containsExactly("server", "shop");
     }
 
@@ -73,7 +75,7 @@ class MavenModulesTest {
         Path checkout = Path.of("..").toAbsolutePath().normalize();
         Pattern page = Pattern.compile("(?:resolve|Path[.]of)[(]\"(?:[.][.]/)*(docs/[^\"]+)\"");
         for (MavenModule mavenModule : MavenModules.of(checkout).all()) {
-            for (Path file : testSources(checkout.resolve(mavenModule.folder()))) {
+            for (Path file : testFiles(checkout, mavenModule)) {
                 assertThat(page.matcher(Files.readString(file)).results().map(found -> found.group(1)))
                         .as("pages that %s reads must be in the property tests.read of its pom.xml", file)
                         .allMatch(mavenModule::reads);
@@ -81,14 +83,32 @@ class MavenModulesTest {
         }
     }
 
-    private static List<Path> testSources(Path module) throws IOException {
-        Path folder = module.resolve("src/test");
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(file -> file.toString().matches(".*[.](java|kt)"))
+    /// A folder that no POM names would never be compiled, and its tests would never run.
+    @Test
+    void eachSourceFolderOfThisCheckoutBelongsToExactlyOneModule() throws IOException {
+        Path checkout = Path.of("..").toAbsolutePath().normalize();
+        List<String> compiled = MavenModules.of(checkout).all().stream()
+                .flatMap(module -> Stream.concat(module.mainSources().stream(), module.testSources().stream()))
+                .toList();
+        try (Stream<Path> folders = Files.find(checkout, 6, (_, attributes) -> attributes.isDirectory())) {
+            List<String> existing = folders.map(
+                            folder -> checkout.relativize(folder).toString())
+                    .filter(folder -> folder.matches(".*/src/[a-z]+/java") && !folder.contains("target/"))
                     .toList();
+            assertThat(existing).hasSizeGreaterThan(100);
+            assertThat(compiled).containsAll(existing).doesNotHaveDuplicates();
         }
+    }
+
+    private static List<Path> testFiles(Path checkout, MavenModule module) throws IOException {
+        List<Path> found = new ArrayList<>();
+        for (String folder : module.testSources()) {
+            if (Files.isDirectory(checkout.resolve(folder))) {
+                try (Stream<Path> files = Files.walk(checkout.resolve(folder))) {
+                    files.filter(Files::isRegularFile).forEach(found::add);
+                }
+            }
+        }
+        return found;
     }
 }

@@ -26,7 +26,7 @@ class TestSelectionTest {
         Path list = root.resolve("target/classes");
         List<MavenModule> selected = mavenModules.affectedBy(List.of("server/pom.xml"));
 
-        TestSelection testSelection = TestSelection.of(selected, mavenModules, root, list);
+        TestSelection testSelection = TestSelection.ofModules(selected, mavenModules, root, list);
 
         assertThat(testSelection.maven()).containsSequence("-pl", "server,shop").contains("-am");
         assertThat(list).content().contains("io/althing/server/ConfigTest.java", "shop/SaleTest.kt");
@@ -35,15 +35,33 @@ class TestSelectionTest {
     }
 
     @Test
+    void aFolderSelectsItsTestsInEveryModuleThatCompilesSome() throws IOException {
+        Path list = root.resolve("target/classes");
+
+        TestSelection selection = TestSelection.ofFolder("raft/", mavenModules, root, list);
+
+        assertThat(selection.maven()).containsSequence("-pl", "raft,shop");
+        assertThat(list)
+                .content()
+                .contains("io/althing/raft/QuorumTest.java", "io/althing/raft/FailoverTest.java")
+                .doesNotContain("SaleTest");
+        assertThat(TestSelection.ofFolder("raft", mavenModules.withoutExtended(), root, list)
+                        .maven())
+                .containsSequence("-pl", "raft");
+        assertThatThrownBy(() -> TestSelection.ofFolder("paxos", mavenModules, root, list))
+                .hasMessageStartingWith("there is no folder paxos");
+    }
+
+    @Test
     void nothingIsOmittedWhenAllModulesAreSelected() throws IOException {
-        assertThat(TestSelection.of(mavenModules.all(), mavenModules, root, root))
+        assertThat(TestSelection.ofModules(mavenModules.all(), mavenModules, root, root))
                 .isEqualTo(TestSelection.ALL);
     }
 
     @Test
     void oneClassIsFoundWithOrWithoutItsPackageAndMethod() throws IOException {
         for (String name : List.of("QuorumTest", "io.althing.raft.QuorumTest", "QuorumTest#twoOfThree")) {
-            assertThat(TestSelection.of(name, mavenModules, root).maven())
+            assertThat(TestSelection.ofClass(name, mavenModules, root).maven())
                     .contains("-Dtest=" + name)
                     .containsSequence("-pl", "raft");
         }
@@ -51,8 +69,9 @@ class TestSelectionTest {
 
     @Test
     void anUnknownClassIsRefusedWithSimilarNames() {
-        assertThatThrownBy(() -> TestSelection.of("quorum", mavenModules, root))
+        assertThatThrownBy(() -> TestSelection.ofClass("quorum", mavenModules, root))
                 .hasMessage("unknown test class quorum; did you mean QuorumTest?");
-        assertThatThrownBy(() -> TestSelection.of("Paxos", mavenModules, root)).hasMessage("unknown test class Paxos");
+        assertThatThrownBy(() -> TestSelection.ofClass("Paxos", mavenModules, root))
+                .hasMessage("unknown test class Paxos");
     }
 }

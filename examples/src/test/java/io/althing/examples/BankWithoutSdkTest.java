@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `participant/bank.py`.
 @AlthingTest(members = 1, flags = "--participant-networks=127.0.0.0/8")
 @Timeout(120)
+@Tag("extended")
 class BankWithoutSdkTest {
     private static final Pattern DOCUMENTED_SAGA = Pattern.compile("transactions/begin -d '([^']*)'");
 

@@ -16,9 +16,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 @AlthingTest(members = 3)
 @Timeout(180)
@@ -46,7 +46,7 @@ class StockTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void nothingIsSoldTwiceThoughTheClustersLeaderStopsAmidTheSale(TestCluster cluster) throws Exception {
         List<Stock> shops = List.of(new Stock(first, "sale"), new Stock(second, "sale"));
         try (ExecutorService threads = Executors.newFixedThreadPool(32)) {

@@ -18,6 +18,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.DClass;
@@ -30,6 +31,7 @@ import org.xbill.DNS.Type;
 class DnsSocketsTest {
     /// Others than this machine can forge the address of a query over UDP.
     @Test
+    @Tag("extended")
     void queriesBeyondTheLimitOfANetworkAreReferredToTcp(@TempDir Path directory) throws Exception {
         InetAddress host = NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)

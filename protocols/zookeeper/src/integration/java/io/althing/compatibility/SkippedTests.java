@@ -50,6 +50,8 @@ public final class SkippedTests implements ExecutionCondition {
         String reason = context.getTestMethod()
                 .map(method -> REASONS.get(method.getDeclaringClass().getSimpleName() + "#" + method.getName()))
                 .orElse(REASONS.get(type));
-        return reason == null ? ConditionEvaluationResult.enabled("") : ConditionEvaluationResult.disabled(reason);
+        return reason == null
+                ? ConditionEvaluationResult.enabled("")
+                : ConditionEvaluationResult.disabled("listed as skipped: " + reason);
     }
 }

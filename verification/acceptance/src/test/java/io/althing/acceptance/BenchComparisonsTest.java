@@ -8,14 +8,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs the measurements of the benchmark that have their own word on the command line, with real members.
-@EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+@Tag("thorough")
 class BenchComparisonsTest {
     private static final Path PROGRAM = Path.of(System.getProperty("althing.program"));
     private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -85,7 +85,7 @@ class BenchTest {
 
     /// The same trial with another system, for the comparison in one table.
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void theLockTrialMeasuresCuratorOnZooKeeper() throws IOException {
         Trial trial = Trials.of("hand-over");
         assertThat(trial.apis()).contains(SystemApi.ALTHING, SystemApi.ETCD, SystemApi.ZOOKEEPER);
@@ -108,7 +108,7 @@ class BenchTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void trialsOfZooKeepersProtocolEndWithMeasurements() throws IOException {
         try (BenchCluster own = start("zookeeper-protocol", 1, SystemApi.ZOOKEEPER)) {
             for (Trial trial : Trials.all()) {

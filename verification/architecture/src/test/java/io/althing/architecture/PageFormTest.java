@@ -37,7 +37,20 @@ class PageFormTest {
         List<Path> pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
         pages.addAll(englishPages("docs/start"));
         pages.addAll(replacedSystems());
+        pages.addAll(originalsOfTranslations("docs/operate"));
+        pages.addAll(originalsOfTranslations("docs/use"));
         return pages;
+    }
+
+    /// Returns the English original of each Chinese page, for a folder in which not every page is translated.
+    private static List<Path> originalsOfTranslations(String folder) throws IOException {
+        try (Stream<Path> all = Files.list(ROOT.resolve(folder))) {
+            return all.map(Path::toString)
+                    .filter(page -> page.endsWith(CHINESE))
+                    .map(page -> Path.of(page.replace(CHINESE, ".md")))
+                    .sorted()
+                    .toList();
+        }
     }
 
     private static Path translation(Path page) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Old and new clients of etcd, ZooKeeper, Consul and Redis each run a short program: the rows of
 /// docs/understand/client-versions.md. Each client is downloaded into a folder of its own, so this runs
 /// only with `-Dalthing.effort=2`. `-Dclients.only=REGEX` selects rows by their program.
+@Tag("extended")
 class ClientVersionsTest {
     private static final AtomicInteger NAMES = new AtomicInteger();
 

@@ -14,8 +14,8 @@ import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import io.grpc.ManagedChannelBuilder;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 class TodoTest {
     @Test
@@ -39,7 +39,7 @@ class TodoTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void itemsAndDeadlinesAgreeAfterCrashesAndPartitions() {
         ModuleWorkload clients = (store, random) -> {
             var ids = TodoState.ITEMS.all().keys(store.keys(MACHINE.number()), 10);

@@ -11,8 +11,8 @@ import io.althing.acceptance.LocalCluster;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
@@ -54,7 +54,7 @@ class ConsoleEnduranceTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void anOpenTabDoesNotLeakMemory() throws Exception {
         assertNoLeak(PAGES);
     }
@@ -62,7 +62,7 @@ class ConsoleEnduranceTest {
     /// Also finds memory that a page holds only until another one is shown.
     @ParameterizedTest
     @FieldSource("PAGES")
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void aTabThatStaysOnOnePageDoesNotLeakMemory(String address) throws Exception {
         assertNoLeak(List.of(address));
     }

@@ -28,7 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// one can stop them.
 public final class ClusterSupervisor {
     private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
-    private static final Duration READY_LIMIT = Duration.ofSeconds(90);
+    /// How long `start` waits for one member, which cannot serve while the majority is stopped.
+    private static final Duration REJOIN_LIMIT = Duration.ofSeconds(90);
+
+    /// How often `up` says what it is still waiting for.
+    private static final Duration NOTE_INTERVAL = Duration.ofSeconds(30);
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(1);
 
@@ -78,11 +83,16 @@ public final class ClusterSupervisor {
         return folder;
     }
 
-    /// Starts all members, and waits until each of them serves. If one does not, stops them all.
+    /// Starts all members, and waits until each of them serves. There is no time limit, because a
+    /// start on a busy machine can take minutes. If a member ends, this method stops the others.
     public void startAll() throws LauncherException, IOException {
         List<LocalMember> members = folder.members();
         launch(members);
-        Optional<String> problem = awaitReady(members);
+        Optional<String> problem = awaitReady(members, NOTE_INTERVAL);
+        while (problem.isPresent() && ended(members).isEmpty() && !isStopping) {
+            notes.println("Still starting: " + problem.get() + " Ctrl-C stops the cluster.");
+            problem = awaitReady(members, NOTE_INTERVAL);
+        }
         if (problem.isEmpty()) {
             return;
         }
@@ -91,8 +101,7 @@ public final class ClusterSupervisor {
         }
         var report = new StringBuilder("the cluster did not become ready; stopping it.\n" + problem.get());
         // A member that has ended shows the reason in its log; the others only waited for it.
-        List<LocalMember> ended = ended(members);
-        for (LocalMember member : ended.isEmpty() ? members : ended) {
+        for (LocalMember member : ended(members)) {
             report.append("\n--- last lines of ").append(member.log());
             member.lastLogLines(10).forEach(line -> report.append('\n').append(line));
         }
@@ -103,7 +112,7 @@ public final class ClusterSupervisor {
     /// Starts a member that is not running, and waits until it serves.
     public void start(LocalMember member) throws LauncherException, IOException {
         launch(List.of(member));
-        if (awaitReady(List.of(member)).isEmpty()) {
+        if (awaitReady(List.of(member), REJOIN_LIMIT).isEmpty()) {
             return;
         }
         if (ended(List.of(member)).isEmpty()) {
@@ -142,8 +151,8 @@ public final class ClusterSupervisor {
         }
     }
 
-    /// Starts a node of Kubernetes that runs the commands of pods, and waits until it is registered. If it
-    /// is not, stops the cluster.
+    /// Starts a node of Kubernetes that runs the commands of pods, and waits until it is registered. If the
+    /// node ends or is refused, stops the cluster.
     public void startNode() throws LauncherException, IOException {
         var node = new LocalNode(folder.path());
         List<String> addresses = folder.servedAddresses().get(LocalProtocol.KUBERNETES.label());
@@ -157,13 +166,14 @@ public final class ClusterSupervisor {
         long position = node.log().toFile().length();
         Process process = launch(node, addresses);
         BooleanSupplier isRegistered = () -> node.logFrom(position).contains("event=node_registered");
-        long endNanos = System.nanoTime() + READY_LIMIT.toNanos();
+        long noteNanos = System.nanoTime() + NOTE_INTERVAL.toNanos();
         while (!isRegistered.getAsBoolean()) {
             String log = node.logFrom(position);
-            if (!process.isAlive()
-                    || log.contains("Unauthorized")
-                    || log.contains("forbidden")
-                    || System.nanoTime() - endNanos >= 0) {
+            if (System.nanoTime() - noteNanos >= 0) {
+                notes.println("Still starting: the node has not registered yet; see " + node.log() + ".");
+                noteNanos += NOTE_INTERVAL.toNanos();
+            }
+            if (!process.isAlive() || log.contains("Unauthorized") || log.contains("forbidden")) {
                 stopAll();
                 throw LauncherException.failed(
                         "the node did not register; stopped the cluster. With authentication on, set"
@@ -205,8 +215,8 @@ public final class ClusterSupervisor {
     }
 
     /// Waits until each member serves a linearizable read. Returns the reason if one does not.
-    private Optional<String> awaitReady(List<LocalMember> members) {
-        long endNanos = System.nanoTime() + READY_LIMIT.toNanos();
+    private Optional<String> awaitReady(List<LocalMember> members, Duration limit) {
+        long endNanos = System.nanoTime() + limit.toNanos();
         for (LocalMember member : members) {
             for (var problem = readAt(member); problem.isPresent(); problem = readAt(member)) {
                 List<LocalMember> ended = ended(members);
@@ -214,8 +224,8 @@ public final class ClusterSupervisor {
                     return Optional.of(ended.getFirst().name() + " has ended.");
                 }
                 if (System.nanoTime() - endNanos >= 0) {
-                    return problem.map(why -> member.endpoint() + " does not serve after " + READY_LIMIT.toSeconds()
-                            + " s (" + why + ")");
+                    return problem.map(
+                            why -> "%s does not serve yet (%s); see %s.".formatted(member.name(), why, member.log()));
                 }
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }

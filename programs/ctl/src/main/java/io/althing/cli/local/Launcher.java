@@ -1,5 +1,7 @@
 package io.althing.cli.local;
 
+import java.io.File;
+import java.io.IOException;
 import java.nio.file.Path;
 
 /// The shell script that has started this JVM. It starts members too, as it knows their JVM options.
@@ -11,6 +13,16 @@ public record Launcher(Path script, String name) {
         return new Launcher(
                 Path.of(System.getProperty("althing.launcher", "althing")),
                 System.getProperty("althing.launcher.name", "althing"));
+    }
+
+    /// Starts a process that prepares the ahead-of-time cache if the build has none yet. The process
+    /// outlives this JVM, and ends at once if there is nothing to do.
+    void prepareCacheInBackground() throws IOException {
+        new ProcessBuilder(script.toString(), "cache")
+                .redirectInput(new File("/dev/null"))
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectErrorStream(true)
+                .start();
     }
 
     /// Returns the end of a sentence about a taken port: which cluster has it, and how to stop that.

@@ -94,6 +94,7 @@ public final class LauncherCommands {
                         + " each program on this machine can run commands as you.");
             }
             out.println(isDetached ? "Stop it with: " + launcher.downCommand(supervisor.folder()) : "Ctrl-C stops it.");
+            launcher.prepareCacheInBackground();
             if (!isDetached && !supervisor.awaitEnd()) {
                 supervisor.stopAll();
                 throw LauncherException.failed("all members have stopped.");

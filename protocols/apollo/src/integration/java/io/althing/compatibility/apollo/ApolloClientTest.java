@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// client for programs has one configuration for the whole process, so all tests share the cluster.
 /// Each has an application of its own, as a client that waits for changes does not notice further
 /// namespaces before it asks again.
+@Tag("extended")
 class ApolloClientTest {
     private static final int SECONDS_MAX = 60;
     private static final String ENVIRONMENT = "DEFAULT";

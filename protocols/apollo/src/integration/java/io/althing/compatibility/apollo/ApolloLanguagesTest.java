@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// An old client and those of other languages, unchanged. Each prints an item, and prints it again after the
 /// next release. Those that can sign use an access key as Apollo has issued it.
+@Tag("extended")
 class ApolloLanguagesTest {
     private static final String KEY = "df23df3f59884980844ff3dada30fa97";
 

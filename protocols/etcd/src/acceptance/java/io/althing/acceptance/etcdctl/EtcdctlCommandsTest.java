@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The commands and flags of etcdctl that no other test uses, each with the output that it has with
@@ -251,7 +251,7 @@ class EtcdctlCommandsTest {
     /// slowest of 9,000 writes depends on the machine, so it is not asserted.
     /// It takes a minute, and judges the speed of the machine.
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void checkPerfEnds() throws IOException {
         assertThat(etcdctl.run("check", "perf", "--load=s", "--auto-compact", "--auto-defrag"))
                 .contains("Slowest request took")
@@ -259,7 +259,7 @@ class EtcdctlCommandsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void checkDatascalePasses() throws IOException {
         assertThat(etcdctl.run("check", "datascale", "--load=s", "--auto-compact"))
                 .contains("PASS: Approximate system memory used");

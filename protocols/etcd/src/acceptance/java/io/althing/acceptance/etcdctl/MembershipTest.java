@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members are added, moved and removed with `etcdctl member`, as real processes.
@@ -228,7 +228,7 @@ class MembershipTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void aLearnerWaitsUntilItIsPromoted() throws Exception {
         try (AdditionalMember second = new AdditionalMember(root, "m1", single)) {
             Etcdctl etcdctl = new Etcdctl(single);

@@ -17,8 +17,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `etcdctl make-mirror` between a real etcd and Althing, in both directions: the way to migrate
@@ -56,13 +56,13 @@ class MirrorTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void althingIsMirroredToEtcdWithAnotherPrefix() throws Exception {
         mirror(cluster.clientPort(0), etcd.clientPort(), "--dest-prefix=copy/", "a/", "copy/", "other/", "copy2/");
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void etcdIsMirroredToAlthingWithoutThePrefix() throws Exception {
         mirror(etcd.clientPort(), cluster.clientPort(0), "--no-dest-prefix", "a/", "", "other/", "other/");
     }

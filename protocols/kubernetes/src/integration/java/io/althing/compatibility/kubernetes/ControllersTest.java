@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The controllers, as kubectl shows them.
+@Tag("extended")
 class ControllersTest {
     private final KubernetesCluster cluster = KubernetesCluster.shared();
     private final String namespace = cluster.newNamespace();

@@ -6,11 +6,13 @@ import io.althing.client.Althing;
 import io.althing.client.kv.Bytes;
 import io.althing.testkit.process.Polling;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The everyday commands of the real `kubectl`, with the file that `ctl kubeconfig` prints.
+@Tag("extended")
 class KubectlTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String DEPLOYMENT = """

@@ -16,9 +16,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Users, tokens and roles, in a cluster of two members with authentication.
+@Tag("extended")
 class KubernetesAccessTest {
     private static final String ROOT = " --user root:secret";
     private static final AtomicInteger TEAMS = new AtomicInteger();

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The operator's certificates serve Kubernetes' port, too.
+@Tag("extended")
 class KubernetesCertificateTest {
     @Test
     void aClientCertificateIsALogin(@TempDir Path folder) throws IOException {

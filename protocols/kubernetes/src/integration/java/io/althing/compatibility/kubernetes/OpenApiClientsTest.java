@@ -3,9 +3,11 @@ package io.althing.compatibility.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// kubectl reads both versions of OpenAPI: version 3 in JSON, and version 2 in protobuf, as Helm 3 does.
+@Tag("extended")
 class OpenApiClientsTest {
     private static final String DEFINITION = """
             apiVersion: apiextensions.k8s.io/v1

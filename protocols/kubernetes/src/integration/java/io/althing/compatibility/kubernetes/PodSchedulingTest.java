@@ -9,9 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The scheduler in a member. It has a cluster of its own, since its messages count all nodes.
+@Tag("extended")
 class PodSchedulingTest {
     private static final String PODS = "/api/v1/namespaces/default/pods";
 

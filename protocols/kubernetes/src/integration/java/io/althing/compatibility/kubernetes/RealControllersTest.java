@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.testkit.process.ForeignPrograms;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kubernetes' own controllers and scheduler, against our API with our controllers off.
+@Tag("extended")
 class RealControllersTest {
     private static final String NODE = """
             apiVersion: v1

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.testkit.process.Polling;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What becomes of the pods of a node that stops reporting.
+@Tag("extended")
 class SilentNodeTest {
     private static final String POD = "/api/v1/namespaces/default/pods/web";
     private static final String READY = "'status':{'conditions':[{'type':'Ready','status':'True'}]}";

@@ -18,11 +18,13 @@ import io.fabric8.kubernetes.client.WatcherException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @AlthingTest
 @Timeout(120)
+@Tag("extended")
 class TestApiServerTest {
     private static KubernetesClient connect(TestApiServer server) {
         return new KubernetesClientBuilder()

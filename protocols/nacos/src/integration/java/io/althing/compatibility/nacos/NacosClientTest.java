@@ -14,6 +14,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Nacos' clients for Java, unchanged. The last test turns authentication on.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
 class NacosClientTest {
     private static final String FILE =
             "/nacos/v1/cs/configs?dataId=" + ConfigProgram.FILE + "&group=" + ConfigProgram.GROUP;

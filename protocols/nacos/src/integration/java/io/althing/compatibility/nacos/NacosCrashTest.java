@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nacos' newest client while the leader is killed. [NacosFailoverTest] has all versions.
-@EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+@Tag("thorough")
 class NacosCrashTest {
     private static final int MEMBERS = 3;
 

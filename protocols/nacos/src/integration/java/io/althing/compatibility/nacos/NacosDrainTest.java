@@ -6,8 +6,10 @@ import io.althing.testkit.process.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class NacosDrainTest {
     @Test
     void aDrainHoldsWhenTheClientRegistersAgain() throws Exception {

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random commands, scripts and transactions get the same replies and errors from a member and from
 /// Valkey.
+@Tag("extended")
 class CommandDifferentialTest {
     private static final int ROUNDS = 40 * Integer.getInteger("althing.effort", 1);
     private static final int PIPELINED = 100;

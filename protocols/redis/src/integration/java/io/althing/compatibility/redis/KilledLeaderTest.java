@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// leader is killed. Each lock must still be held, and must pass to the next client when its holder
 /// releases it.
 @Timeout(300)
+@Tag("extended")
 class KilledLeaderTest {
     static final Duration LIMIT = Duration.ofSeconds(90);
 

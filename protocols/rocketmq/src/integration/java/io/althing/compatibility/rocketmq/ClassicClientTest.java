@@ -50,17 +50,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// RocketMQ's classic clients and `mqadmin`, unchanged, with three members. The last tests change the cluster.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClassicClientTest {
     private static final Duration LONG = Duration.ofSeconds(90);
-    private static final String SLOW = "it is slow: give -Dalthing.effort=2";
 
     private static RocketMqCluster cluster;
 
@@ -112,7 +111,7 @@ class ClassicClientTest {
     }
 
     @TestFactory
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+", disabledReason = SLOW)
+    @Tag("thorough")
     Stream<DynamicTest> theOldestClientForJava() throws Exception {
         var path = new ArrayList<URL>();
         try (var jars = Files.newDirectoryStream(Path.of("target", "old-client"))) {
@@ -219,7 +218,7 @@ class ClassicClientTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+", disabledReason = SLOW)
+    @Tag("thorough")
     void mqadminManagesTopicsGroupsAndProgress() throws Exception {
         assertThat(mqadmin("clusterList")).containsPattern("DefaultCluster +althing +0 +127.0.0.1");
         assertThat(mqadmin("updateTopic -c DefaultCluster -t managed -r 1 -w 1"))
@@ -280,17 +279,24 @@ class ClassicClientTest {
     @Test
     void theClientForPythonSendsAndConsumes(@TempDir Path home) throws Exception {
         var python = ForeignPrograms.pythonWith("rocketmq_classic");
-        checkOrders("python", home, python.toString(), "../../protocols/rocketmq/src/integration/resources/classic-orders.py");
+        checkOrders(
+                "python",
+                home,
+                python.toString(),
+                "../../protocols/rocketmq/src/integration/resources/classic-orders.py");
     }
 
     @Test
     void theClientForNodeSendsAndConsumes(@TempDir Path home) throws Exception {
         checkOrders(
-                "node", home, ForeignPrograms.nodeWith("ali-ons").toString(), "../../protocols/rocketmq/src/integration/resources/classic-orders.js");
+                "node",
+                home,
+                ForeignPrograms.nodeWith("ali-ons").toString(),
+                "../../protocols/rocketmq/src/integration/resources/classic-orders.js");
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+", disabledReason = SLOW)
+    @Tag("thorough")
     void theClientForGoSendsAndConsumes(@TempDir Path home) throws Exception {
         checkOrders("go", home, ForeignPrograms.find("rocketmq-classic-orders").toString());
     }

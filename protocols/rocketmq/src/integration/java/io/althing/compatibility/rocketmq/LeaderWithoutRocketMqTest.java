@@ -10,12 +10,12 @@ import java.util.TreeSet;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.message.MessageBuilder;
 import org.apache.rocketmq.client.apis.producer.TransactionResolution;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 @Timeout(180)
-@EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+@Tag("thorough")
 class LeaderWithoutRocketMqTest {
     private static MessageBuilder message(String topic, String text) {
         return PROVIDER.newMessageBuilder().setTopic(topic).setBody(text.getBytes(StandardCharsets.UTF_8));

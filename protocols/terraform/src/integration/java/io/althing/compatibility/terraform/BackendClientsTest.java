@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The real `tofu` and `terraform` on the backends that a cluster serves.
+@Tag("extended")
 class BackendClientsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -18,10 +18,12 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An agent with the real provider `local`, on a stack that `tofu` has applied.
+@Tag("extended")
 class DriftAgentTest {
     private static final String FILES = TerraformProgram.requiring("local") + """
         resource "local_file" "motd" {

@@ -17,8 +17,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /// The rules of the backend, with requests that the real clients send rarely or never.
 class HttpBackendTest {
@@ -177,7 +177,7 @@ class HttpBackendTest {
 
     /// With `-Dalthing.effort=10`, the state has 100 MB.
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void aLargeStateGoesThroughBothProtocols() {
         byte[] noise = new byte[7_500_000 * Math.min(10, Integer.getInteger("althing.effort", 1))];
         new Random(1).nextBytes(noise);

@@ -20,10 +20,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.InflaterInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Encryption at rest, and permissions.
+@Tag("extended")
 class SecuredBackendTest {
     private static final String PATH = "/terraform/state/shop";
 

@@ -20,10 +20,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `ctl stack` and the real `tofu` take turns on one state, with real providers.
+@Tag("extended")
 class StackParityTest {
     private static final String PROVIDERS = TerraformProgram.requiring("null", "random", "local", "tls");
     private static final String INNER = """

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `ctl stack` as a process of its own, with real providers.
+@Tag("extended")
 class StackProcessTest {
     private static final boolean IS_WHOLE = Integer.getInteger("althing.effort", 1) > 1;
     private static final int EACH = IS_WHOLE ? 50 : 6;

@@ -23,13 +23,13 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compares `mntr` of a leader and a follower with that of ZooKeeper's own servers. These run as
 /// processes, because their metrics are static.
-@EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+@Tag("thorough")
 class MonitorDifferentialTest {
     private static final Duration LONG = Duration.ofSeconds(90);
     private static final String SUMMARY = "((avg|min|max|cnt|sum|p50|p95|p99|p999)_)?";

@@ -14,8 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `--force-new-cluster` after the permanent loss of a majority.
@@ -75,7 +75,7 @@ class ForceNewClusterTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void aJournalOnAnotherDiskIsUsed() throws Exception {
         Path journals = Files.createDirectory(root.resolve("journals"));
         // The files are moved in the same way if there were no other members.

@@ -17,8 +17,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A short run of `./althing chaos --load locks`: processes that hold locks of the SDK are killed,
@@ -68,7 +68,7 @@ class LockChaosTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void locksAreExclusiveAndFencingPreventsLostUpdates() throws Exception {
         ChaosResult chaosResult =
                 run(LoadKind.LOCKS, LockChaosTest::hasMetStaleHolders, FaultKind.KILL_LEADER, FaultKind.PAUSE);
@@ -82,7 +82,7 @@ class LockChaosTest {
 
     /// Shows that the test above can fail. It runs until an update is lost.
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void theSameWithoutFencingLosesUpdates() throws Exception {
         ChaosResult chaosResult = run(LoadKind.UNFENCED_LOCKS, _ -> false, FaultKind.HANDOVER);
 

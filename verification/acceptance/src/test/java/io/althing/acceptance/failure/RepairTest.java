@@ -24,8 +24,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Real member processes with lost or damaged files. Each test damages one of three members, and ends
@@ -134,7 +134,7 @@ class RepairTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void aDamagedStoreIsRepairedUnlessDisabled() throws Exception {
         write(200);
         int victim = cluster.leader();

@@ -17,8 +17,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The steps of `docs/operate/troubleshooting.md` for a command that stops all members, with
@@ -69,7 +69,7 @@ class SkipCommandTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void threeMembersGoOnWithoutTheCommandThatOverflowsTheirStacks() throws Exception {
         try (ProcessCluster cluster = cluster(3).startAll()) {
             int leader = cluster.leader();

@@ -44,8 +44,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients that use too much of a limited resource. Each limit has an error that names it, other
@@ -209,7 +209,7 @@ class HostileLoadTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void leasesAreLimited() throws IOException {
         cluster = new ProcessCluster(root, 1);
         cluster.jvmOptions.add(HEAP);
@@ -369,7 +369,7 @@ class HostileLoadTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void aUserWithoutLimitsLeavesWatchersForOthers() throws IOException {
         cluster = new ProcessCluster(root, 1, "--bcrypt-cost=4");
         cluster.jvmOptions.add(HEAP);

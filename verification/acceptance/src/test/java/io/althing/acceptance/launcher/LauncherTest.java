@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -181,7 +181,7 @@ class LauncherTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void aClusterWithAuthenticationStartsAgain() throws Exception {
         assertThat(launcher("up", "--detach", "--data", data.toString()).exitCode())
                 .isZero();
@@ -280,7 +280,7 @@ class LauncherTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void theSimulatorRunsWithTheLauncher() throws Exception {
         Ended ended = launcher("sim", "--seed", "9", "--trace");
         assertThat(ended.exitCode).as(ended.error).isZero();

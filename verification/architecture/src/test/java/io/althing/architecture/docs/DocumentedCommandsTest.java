@@ -14,12 +14,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Parses every command of Althing in every page, and runs the commands that have a prompt.
 /// docs/contribute/writing-docs.md describes the conventions.
+@Tag("extended")
 class DocumentedCommandsTest {
     /// A part of the paths of the pages to run.
     private static final String SELECTED = System.getProperty("docs.page", "");

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class SimulationCommandTest {
@@ -67,7 +67,7 @@ class SimulationCommandTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void aMutantRunsWithATrace() {
         Outcome outcome = run("--mutants", "vote-before-durable", "--threads", "1", "--sources", "../..");
         assertThat(outcome.code).isZero();
@@ -82,7 +82,7 @@ class SimulationCommandTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void aMutantThatNamesATestRunsOnlyByItsWholeName() {
         Outcome left = run("--mutants", "consul-two", "--sources", "../..");
         assertThat(left.code).isZero();

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// with a member, an agent and a driver. With 0 there are one member, one driver and two hosts on the
 /// loopback interface, and the actor's host is frozen once.
 @EnabledIfSystemProperty(named = "althing.tasks.faults", matches = "\\d+")
+@Tag("extended")
 class TaskChaosTest {
     private static final int FAULTS = Integer.getInteger("althing.tasks.faults", 0);
     private static final long SEED = Long.getLong("althing.tasks.seed", 1);

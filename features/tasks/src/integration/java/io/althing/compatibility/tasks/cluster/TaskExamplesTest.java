@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The same class files on a cluster with an agent, and on Ray.
+@Tag("extended")
 class TaskExamplesTest {
     /// No session may end because the machine is busy.
     private static final String LEASE_SECONDS = "180";

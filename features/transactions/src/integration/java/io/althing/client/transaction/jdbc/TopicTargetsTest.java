@@ -29,12 +29,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What outboxes, checked messages and sagas send to topics, and where their failures show.
 @AlthingTest
 @Timeout(120)
+@Tag("extended")
 class TopicTargetsTest {
     private static final DatabaseUnderTest DATABASE = DatabaseUnderTest.H2;
     private static final RetryPolicy OFTEN = new RetryPolicy(Duration.ofMillis(20), Duration.ofMillis(200), 3, 0);

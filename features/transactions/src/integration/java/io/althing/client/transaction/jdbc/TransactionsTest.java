@@ -52,6 +52,7 @@ import java.util.function.Supplier;
 import javax.sql.XADataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -59,6 +60,7 @@ import org.junit.jupiter.api.Timeout;
 /// the steps that it would have done next.
 @AlthingTest(members = 3, flags = "--participant-networks=127.0.0.0/8")
 @Timeout(120)
+@Tag("extended")
 class TransactionsTest {
     private static final DatabaseUnderTest DATABASE = DatabaseUnderTest.H2;
 

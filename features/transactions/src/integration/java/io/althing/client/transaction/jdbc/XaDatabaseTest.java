@@ -9,6 +9,7 @@ import java.util.concurrent.Future;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ParameterizedClass
 @EnumSource
 @Timeout(120)
+@Tag("extended")
 class XaDatabaseTest {
     private static final XaBranchId BRANCH = new XaBranchId("transfer-17", "bank", "a");
 

@@ -14,12 +14,14 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import redis.clients.jedis.RedisClient;
 import redis.embedded.RedisServer;
 
 @Timeout(60)
+@Tag("extended")
 class RedisBarrierTest {
     /// Takes from a stock of 10, or gives back.
     private static final String TAKE = """

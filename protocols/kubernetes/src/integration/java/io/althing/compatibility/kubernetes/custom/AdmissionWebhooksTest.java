@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class AdmissionWebhooksTest {
     private final KubernetesCluster cluster = KubernetesCluster.shared();
     private final String namespace = cluster.newNamespace();

@@ -7,9 +7,11 @@ import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An operator in Python, which knows nothing of Althing.
+@Tag("extended")
 class KopfOperatorTest {
     private static final String OPERATOR = """
             import kopf, kubernetes

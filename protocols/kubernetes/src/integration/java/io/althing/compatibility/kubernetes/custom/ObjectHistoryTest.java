@@ -13,8 +13,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class ObjectHistoryTest {
     @Test
     void ctlShowsDifferencesAndRestoresADeletedObject() {

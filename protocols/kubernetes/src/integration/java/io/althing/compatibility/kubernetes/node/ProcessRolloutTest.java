@@ -20,16 +20,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the example of the docs on two nodes and three members, under load.
 @EnabledOnOs(OS.LINUX)
-@EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+@Tag("thorough")
 class ProcessRolloutTest {
     private static final int CLIENTS = 3;
     private static final int PODS = 10;

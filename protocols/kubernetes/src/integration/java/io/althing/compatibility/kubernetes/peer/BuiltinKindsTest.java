@@ -26,9 +26,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares the names, defaults, errors and tables of the built-in kinds with those of kube-apiserver.
+@Tag("extended")
 class BuiltinKindsTest {
     private static final String MERGE = "application/merge-patch+json";
 

@@ -10,9 +10,11 @@ import io.althing.feature.kubernetes.schema.TypeSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares what we derive from the published definitions with the server that published them.
+@Tag("extended")
 class PublishedSchemasTest {
     private static final String JSON = "application/json";
     private static final List<String> TYPE = List.of("apiVersion", "kind");

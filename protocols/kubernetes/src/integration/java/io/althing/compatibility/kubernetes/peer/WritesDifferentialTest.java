@@ -22,11 +22,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Sends the same random applies, updates and patches of several managers to a member and to a real
 /// kube-apiserver, and compares the objects, their managed fields and the errors.
+@Tag("extended")
 class WritesDifferentialTest {
     private static final int SEEDS = 2 * Integer.getInteger("althing.effort", 1);
     private static final int WRITES_PER_SEED = 25;

@@ -26,10 +26,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Each expression must have OpenTofu's value and type, or fail as it does there.
+@Tag("extended")
 class ExpressionOracleTest {
     private static final int EFFORT = Integer.getInteger("althing.effort", 1);
     private static final String TEMPLATE = "%{ for name in names ~}\n  - ${upper(name)}\n%{ endfor ~}\nend \\n $${x}\n";

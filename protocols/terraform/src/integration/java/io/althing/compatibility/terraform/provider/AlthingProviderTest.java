@@ -21,11 +21,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Althing's provider as a plugin of OpenTofu and Terraform, with their automatic mutual TLS.
+@Tag("extended")
 class AlthingProviderTest {
     private static final boolean THOROUGH = Integer.getInteger("althing.effort", 1) > 1;
     private static final String REPAIRED = "2 added, 4 changed, 0 destroyed";
@@ -172,7 +173,7 @@ class AlthingProviderTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void terraformImportsAKey() throws IOException {
         assumeTrue(THOROUGH, "it starts three JVMs; -Dalthing.effort=2 runs it");
         althing.kv().put("imported/a", "1").await();
@@ -191,7 +192,7 @@ class AlthingProviderTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "althing.effort", matches = ".+")
+    @Tag("thorough")
     void ourClientCreatesImportsAndDeletesEachKindOverProtocol6() throws IOException {
         Path launcher = folder.resolve("launcher");
         PluginInstaller.install(folder, launcher);

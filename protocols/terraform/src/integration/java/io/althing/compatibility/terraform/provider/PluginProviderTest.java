@@ -22,10 +22,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Althing's client with the real providers, and with programs that fail.
+@Tag("extended")
 class PluginProviderTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

@@ -26,6 +26,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.springframework.web.client.RestClient;
 
 /// Runs [Shop] with the libraries that Spring Boot 3.5 and its Spring Cloud select.
 @Timeout(120)
+@Tag("extended")
 class ShopTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -1,0 +1,28 @@
+package io.althing.build;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AnalysedClassesTest {
+    @Test
+    void classesThatWereCompiledAfterTheLastAnalysisAreDeleted(@TempDir Path root) throws IOException {
+        MavenModules modules = MavenModules.of(Checkout.in(root));
+        Path analysed = Checkout.write(root, "raft/target/classes/Quorum.class", "");
+        Path recompiled = Checkout.write(root, "raft/target/classes/Log.class", "");
+        AnalysedClasses.record(modules, root);
+        Files.setLastModifiedTime(recompiled, FileTime.fromMillis(System.currentTimeMillis() + 60_000));
+        Path neverAnalysed = Checkout.write(root, "server/target/classes/Main.class", "");
+
+        AnalysedClasses.deleteOthers(modules, root);
+
+        assertThat(analysed).exists();
+        assertThat(recompiled).doesNotExist();
+        assertThat(neverAnalysed).doesNotExist();
+    }
+}

@@ -1,0 +1,36 @@
+package io.althing.build;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TestOptionsTest {
+    private static TestOptions parse(String... arguments) {
+        return TestOptions.parse(List.of(arguments));
+    }
+
+    @Test
+    void eachLevelExcludesFewerTags() {
+        assertThat(parse().excludedTags()).isEqualTo("jazzer,extended,thorough");
+        assertThat(parse("--all").excludedTags()).isEqualTo("jazzer,thorough");
+        assertThat(parse("--all", "-Dalthing.effort=2").excludedTags()).isEqualTo("jazzer");
+        assertThat(parse("--only", "QuorumTest").excludedTags()).isEqualTo("jazzer");
+    }
+
+    @Test
+    void aWordIsAFolderUnlessItIsTheValueOfAnOption() {
+        TestOptions options = parse("-T", "1", "-o", "features/keys");
+
+        assertThat(options.scope()).isEqualTo(new TestOptions.Folder("features/keys"));
+        assertThat(options.maven()).containsExactly("-T", "1", "-o");
+        assertThat(options.hasAnalysis()).isFalse();
+        assertThat(parse("--changed", "main~3").scope()).isEqualTo(new TestOptions.ChangedSince("main~3"));
+    }
+
+    @Test
+    void twoSelectionsAreRejected() {
+        assertThatThrownBy(() -> parse("core", "--only", "QuorumTest")).hasMessageStartingWith("give only one of");
+    }
+}
