@@ -13,6 +13,8 @@
   <artifactId>althing-build</artifactId>
 
   <properties>
+    <!-- Files outside this module that its tests read. -->
+    <tests.read>ARCHITECTURE.md</tests.read>
     <!-- `./althing install` sets the user's local repository. -->
     <install.folder>${project.build.directory}/repository</install.folder>
   </properties>

@@ -8,6 +8,7 @@ import java.util.Set;
 /// @param folder the folder of its POM, such as `protocols/etcd`
 /// @param dependencies the artifact ids of the modules that it uses, including those that only its
 ///     tests use
+/// @param mainDependencies the artifact ids of the modules that its main code uses
 /// @param reads the files and folders outside the module that its tests read, from the property
 ///     `tests.read` of its POM
 /// @param mainSources the folders of its main code, which can be outside `folder`
@@ -18,6 +19,7 @@ record MavenModule(
         String folder,
         String artifact,
         Set<String> dependencies,
+        Set<String> mainDependencies,
         Set<String> reads,
         List<String> mainSources,
         List<String> testSources,

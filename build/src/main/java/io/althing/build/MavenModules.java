@@ -36,9 +36,15 @@ record MavenModules(List<MavenModule> all) {
 
     private static MavenModule module(Path checkout, String folder) throws IOException {
         Element pom = pom(checkout.resolve(folder));
-        Set<String> dependencies = children(pom, "dependencies")
+        List<Element> used = children(pom, "dependencies")
                 .flatMap(all -> children(all, "dependency"))
                 .filter(each -> text(each, "groupId").equals("io.althing"))
+                .toList();
+        Set<String> mainDependencies = used.stream()
+                .filter(each -> !text(each, "scope").equals("test"))
+                .map(each -> text(each, "artifactId"))
+                .collect(Collectors.toSet());
+        Set<String> dependencies = used.stream()
                 .map(each -> text(each, "artifactId") + (text(each, "type").equals("test-jar") ? TESTS : ""))
                 .collect(Collectors.toSet());
         Set<String> reads = texts(pom, "properties", "tests.read")
@@ -59,6 +65,7 @@ record MavenModules(List<MavenModule> all) {
                 folder,
                 text(pom, "artifactId"),
                 dependencies,
+                mainDependencies,
                 reads,
                 byIsMain.getOrDefault(true, List.of()),
                 byIsMain.getOrDefault(false, List.of()),
