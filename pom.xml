@@ -117,6 +117,7 @@
     <redisson.version>4.8.0</redisson.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.6</assertj.version>
+    <playwright.version>1.61.0</playwright.version>
     <archunit.version>1.5.0</archunit.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -503,17 +504,11 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- Drives a browser in tests. Its driver comes with the console's libraries, not with five platforms' in a bundle. -->
+      <!-- Drives a browser in tests. It includes the Node.js that runs its driver. -->
       <dependency>
         <groupId>com.microsoft.playwright</groupId>
         <artifactId>playwright</artifactId>
-        <version>1.61.0</version>
-        <exclusions>
-          <exclusion>
-            <groupId>com.microsoft.playwright</groupId>
-            <artifactId>driver-bundle</artifactId>
-          </exclusion>
-        </exclusions>
+        <version>${playwright.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>

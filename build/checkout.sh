@@ -45,19 +45,6 @@ version() { sed -n 's:^  <version>\(.*\)</version>$:\1:p' "$root/pom.xml"; }
 
 maven() { "$root/build/maven" "$@"; }
 
-# The console and the docs are built again only when their sources change; only that needs Node.js.
-need_node() {
-    [ ! -f "$root/programs/console/target/docs/files.txt" ] || return 0
-    # Compares major and minor version as one number: 20.19 is 2019.
-    node_version=$(node --version 2>/dev/null | sed -n 's/^v\([0-9]*\)\.\([0-9]*\)\..*/\1 \2/p')
-    # shellcheck disable=SC2086
-    command -v npm >/dev/null 2>&1 && set -- $node_version && [ $# -eq 2 ] && [ $(($1 * 100 + $2)) -ge 2019 ] && return
-    say "althing: Node.js 20.19 or newer with npm is needed to build the web console; found ${node_version:+Node.js }$(node --version 2>/dev/null || echo none)."
-    say '  Debian 13, Ubuntu 25.04 and newer:  apt-get install nodejs npm        macOS:  brew install node'
-    say '  anywhere:                           https://nodejs.org/en/download'
-    exit 1
-}
-
 # Folders are compared too, as only they show deleted files.
 is_code_current() {
     [ -f "$jar" ] && [ -f "$built_stamp" ] || return 1
@@ -68,14 +55,13 @@ is_code_current() {
 
 # The jar of the console has its own sources and the pages of the docs.
 is_console_current() {
-    [ -z "$(cd "$root" && find docs ./*.md ./*/README.md programs/console/pom.xml programs/console/src/main \
-        -newer "$built_stamp" -print 2>/dev/null)" ]
+    [ -z "$(cd "$root" && find docs ./*.md ./*/README.md programs/console/*.xml programs/console/tsconfig.json \
+        programs/console/src/build programs/console/src/main -newer "$built_stamp" -print 2>/dev/null)" ]
 }
 
 # Builds a module and its dependencies with Maven: package TITLE MODULE [more arguments for Maven]. The output goes to a
 # log, whose errors are shown after a failure.
 package() {
-    need_node
     mkdir -p "$root/target" || exit 1
     build_log=$root/target/build.log what=$1
     shift
@@ -189,7 +175,6 @@ install_artifacts() {
 
 run_tests() {
     find_jdk
-    need_node
     say "Testing with JDK $(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release") in $JAVA_HOME"
     cd "$root" || exit 1
     exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC build/src/main/java/io/althing/build/TestCommand.java "$@"

@@ -1,9 +1,5 @@
 # Built from the root of the checkout: docker build -f ops/docker/Dockerfile -t althing .
-FROM node:22-bookworm-slim AS node
 FROM maven:3.9-eclipse-temurin-25 AS build
-COPY --from=node /usr/local/bin/node /usr/local/bin/node
-COPY --from=node /usr/local/lib/node_modules /usr/local/lib/node_modules
-RUN ln -s ../lib/node_modules/npm/bin/npm-cli.js /usr/local/bin/npm
 WORKDIR /source
 COPY . .
 RUN mvn -q -B -Dmaven.test.skip -DskipTests -Danalysis.skip -pl programs/server -am package \

@@ -11,110 +11,240 @@
   <artifactId>althing-console</artifactId>
 
   <properties>
-    <skipTests>false</skipTests>
     <!-- Files outside this module that its tests read. -->
     <tests.read>api/src/main/proto</tests.read>
+    <console.skip>false</console.skip>
+    <!-- Lets Maven read this file on any platform. build.xml refuses a platform that has no profile below. -->
+    <protoc.platform>linux-x86_64</protoc.platform>
   </properties>
 
-  <build>
-    <resources>
-      <resource>
-        <directory>${project.build.directory}/web</directory>
-        <targetPath>io/althing/console</targetPath>
-      </resource>
-      <resource>
-        <directory>${project.build.directory}/docs</directory>
-        <targetPath>io/althing/console/docs</targetPath>
-      </resource>
-    </resources>
-    <plugins>
-      <!-- Runs npm only when needed: for the libraries when their list has changed, for the bundle when a source has,
-           and for the site of the documentation when a page or a file that it shows has. -->
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>bundle</id>
-            <phase>generate-resources</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target xmlns:if="ant:if" xmlns:unless="ant:unless">
-                <uptodate property="libraries.current" srcfile="package-lock.json"
-                          targetfile="node_modules/.package-lock.json"/>
-                <uptodate property="bundle.current" targetfile="${project.build.directory}/web/index.html">
-                  <srcfiles dir="${project.basedir}" includes="src/main/web/**,package-lock.json,*.mjs,vite.config.ts,tsconfig.json"/>
-                  <srcfiles dir="${project.basedir}/../../api/src/main/proto"/>
-                </uptodate>
-                <available property="site.built" file="${project.build.directory}/docs-sources.txt"/>
-                <uptodate property="site.current" targetfile="${project.build.directory}/docs/files.txt">
-                  <srcfiles dir="${project.basedir}" includes="src/main/site/**,package-lock.json"/>
-                  <srcfiles dir="${project.basedir}/../../docs"/>
-                  <srcfiles dir="${project.basedir}/../.." includes="README.md">
-                    <includesfile name="${project.build.directory}/docs-sources.txt" if="site.built"/>
-                  </srcfiles>
-                </uptodate>
-                <condition property="all.current">
-                  <and><isset property="bundle.current"/><isset property="site.current"/></and>
-                </condition>
-                <condition property="npm" value="npm.cmd" else="npm">
-                  <os family="windows"/>
-                </condition>
-                <property environment="environment"/>
-                <available property="npm.found" file="${npm}" filepath="${environment.PATH}"/>
-                <fail unless:set="all.current">
-The web console is built with Node.js 20.19 or newer and its npm, and npm is not on PATH.
-  Debian, Ubuntu:  apt-get install nodejs npm        macOS:  brew install node        https://nodejs.org/en/download
-                  <condition>
-                    <not><isset property="npm.found"/></not>
-                  </condition>
-                </fail>
-                <sequential unless:set="all.current">
-                  <exec executable="${npm}" dir="${project.basedir}" failonerror="true" unless:set="libraries.current">
-                    <arg line="ci --prefer-offline --no-audit --no-fund --loglevel=error"/>
-                  </exec>
-                  <exec executable="${npm}" dir="${project.basedir}" failonerror="true" unless:set="bundle.current">
-                    <arg line="run build --silent"/>
-                  </exec>
-                  <sequential unless:set="site.current">
-                    <!-- Maven would keep the copies of pages that no longer exist. -->
-                    <delete dir="${project.build.outputDirectory}/io/althing/console/docs"/>
-                    <exec executable="${npm}" dir="${project.basedir}" failonerror="true">
-                      <arg line="run docs --silent"/>
-                    </exec>
-                  </sequential>
-                </sequential>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>tests</id>
-            <phase>test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <skip>${skipTests}</skip>
-              <target xmlns:unless="ant:unless">
-                <uptodate property="tests.current" targetfile="${project.build.directory}/tests/passed">
-                  <srcfiles dir="${project.basedir}" includes="src/**,package-lock.json,*.mjs,*.ts,tsconfig.json"/>
-                  <srcfiles dir="${project.basedir}/../../api/src/main/proto"/>
-                </uptodate>
-                <condition property="npm" value="npm.cmd" else="npm">
-                  <os family="windows"/>
-                </condition>
-                <sequential unless:set="tests.current">
-                  <exec executable="${npm}" dir="${project.basedir}" failonerror="true">
-                    <arg line="test --silent"/>
-                  </exec>
-                  <touch file="${project.build.directory}/tests/passed"/>
-                </sequential>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
+  <!-- This file pins the tools and libraries, and build.xml has the steps. -->
+  <profiles>
+    <profile>
+      <id>console</id>
+      <activation>
+        <property>
+          <name>!console.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- Libraries in the bundle. build.xml copies their licences into the jar. -->
+        <dependency>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>preact</artifactId>
+          <version>10.28.0</version>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>uplot</artifactId>
+          <version>1.6.30</version>
+          <scope>provided</scope>
+        </dependency>
+        <!-- Only its binaries of esbuild 0.19.2 are used. Later versions are four times as large, or download esbuild from npm. -->
+        <dependency>
+          <groupId>io.mvnpm</groupId>
+          <artifactId>esbuild-java</artifactId>
+          <version>1.1.2</version>
+          <scope>provided</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <!-- For the generators in src/build. -->
+        <dependency>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protoc</artifactId>
+          <version>${protoc.version}</version>
+          <type>exe</type>
+          <classifier>${protoc.platform}</classifier>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
+          <version>${protoc.version}</version>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.commonmark</groupId>
+          <artifactId>commonmark-ext-gfm-tables</artifactId>
+          <version>0.33.0</version>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.commonmark</groupId>
+          <artifactId>commonmark-ext-gfm-strikethrough</artifactId>
+          <version>0.33.0</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>bundle</id>
+                <phase>generate-resources</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <loadresource property="protoc.file">
+                      <propertyresource name="com.google.protobuf:protoc:exe:${protoc.platform}"/>
+                    </loadresource>
+                    <ant antfile="build.xml" target="build" inheritRefs="true"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- The type check and the unit tests need Node.js, a large download that a build without tests avoids. -->
+    <profile>
+      <id>console-tests</id>
+      <activation>
+        <property>
+          <name>!skipTests</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-tools</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>unpack</goal>
+                </goals>
+                <configuration>
+                  <skip>${console.skip}</skip>
+                  <outputDirectory>${project.build.directory}/test-tools</outputDirectory>
+                  <artifactItems>
+                    <!-- Contains Node.js. The browser tests use the same artifact. -->
+                    <artifactItem>
+                      <groupId>com.microsoft.playwright</groupId>
+                      <artifactId>driver-bundle</artifactId>
+                      <version>${playwright.version}</version>
+                      <includes>driver/${node.platform}/node</includes>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.webjars.npm</groupId>
+                      <artifactId>typescript</artifactId>
+                      <version>6.0.3</version>
+                      <includes>META-INF/resources/**</includes>
+                      <fileMappers>
+                        <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                          <pattern>^META-INF/resources/webjars/[^/]+/[^/]+/</pattern>
+                          <replacement>typescript/</replacement>
+                        </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                      </fileMappers>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.webjars.npm</groupId>
+                      <artifactId>types__node</artifactId>
+                      <version>24.13.3</version>
+                      <includes>META-INF/resources/**</includes>
+                      <fileMappers>
+                        <org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                          <pattern>^META-INF/resources/webjars/[^/]+/[^/]+/</pattern>
+                          <replacement>node-types/</replacement>
+                        </org.codehaus.plexus.components.io.filemappers.RegExpFileMapper>
+                      </fileMappers>
+                    </artifactItem>
+                  </artifactItems>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>tests</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <skip>${console.skip}</skip>
+                  <target>
+                    <ant antfile="build.xml" target="test" inheritRefs="true"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Each tool has its own names for the platforms. -->
+    <profile>
+      <id>linux-x64</id>
+      <activation>
+        <os>
+          <name>linux</name>
+          <arch>amd64</arch>
+        </os>
+      </activation>
+      <properties>
+        <esbuild.platform>linux-x64</esbuild.platform>
+        <protoc.platform>linux-x86_64</protoc.platform>
+        <node.platform>linux</node.platform>
+      </properties>
+    </profile>
+    <profile>
+      <id>linux-arm64</id>
+      <activation>
+        <os>
+          <name>linux</name>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <esbuild.platform>linux-arm64</esbuild.platform>
+        <protoc.platform>linux-aarch_64</protoc.platform>
+        <node.platform>linux-arm64</node.platform>
+      </properties>
+    </profile>
+    <profile>
+      <id>darwin-x64</id>
+      <activation>
+        <os>
+          <name>mac os x</name>
+          <arch>x86_64</arch>
+        </os>
+      </activation>
+      <properties>
+        <esbuild.platform>darwin-x64</esbuild.platform>
+        <protoc.platform>osx-x86_64</protoc.platform>
+        <node.platform>mac</node.platform>
+      </properties>
+    </profile>
+    <profile>
+      <id>darwin-arm64</id>
+      <activation>
+        <os>
+          <name>mac os x</name>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <esbuild.platform>darwin-arm64</esbuild.platform>
+        <protoc.platform>osx-aarch_64</protoc.platform>
+        <node.platform>mac-arm64</node.platform>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -4,6 +4,7 @@ import './console.css';
 import './app/frame.css';
 import './overview/overview.css';
 import './views.css';
+import './signals/components';
 import { App } from './app/App';
 import { watchCluster } from './app/state';
 

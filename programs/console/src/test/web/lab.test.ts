@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, mock, test } from 'node:test';
-import { effect } from '@preact/signals';
+import { effect } from '../../main/web/signals';
 import { MEMBERS, type StartRequest, type ContinueRequest, type State, type Progress } from '../../main/web/api/lab';
 import {
   apply, start, failure, isPlaying, jump, known, now, run, seek, script, statesAt, toggle,

@@ -1,36 +1,29 @@
 // Searches the sections of all pages in the browser; no query leaves it.
-import MiniSearch from './minisearch.js';
+import { SearchIndex, terms } from './search-index.js';
 
 const RESULTS_MAX = 30;
 const EXCERPT_CHARS = 220;
-const CHINESE = /\p{Script=Han}/u;
-
-/** Chinese has no spaces between words, so each pair of characters is a term. */
-function terms(text) {
-  return (text.match(/\p{Script=Han}+|[\p{Script=Latin}\d]+/gu) ?? []).flatMap((word) =>
-    (CHINESE.test(word) && word.length > 1 ? [...word.slice(1)].map((_, at) => word.slice(at, at + 2)) : [word]));
-}
+const SECTIONS_PER_TASK = 100;
 
 const sections = await (await fetch(new URL('search.json', import.meta.url))).json();
-const index = new MiniSearch({ fields: ['page', 'heading', 'text'], tokenize: terms });
-await index.addAllAsync(sections.map((section, id) => ({ id, ...section })), { chunkSize: 100 });
+const index = new SearchIndex();
+for (const [id, section] of sections.entries()) {
+  index.add(id, section);
+  if (id % SECTIONS_PER_TASK === 0) {
+    // Lets the browser handle keystrokes while the index is built.
+    await new Promise((resolve) => setTimeout(resolve));
+  }
+}
 
 /** Returns the elements that show the results. Pages in the reader's language come first. */
 export function find(query, isChinese) {
   const phrase = query.toLowerCase();
-  const options = {
-    combineWith: 'AND',
-    prefix: (term, at, all) => at === all.length - 1 || term.length > 3,
-    boost: { page: 2, heading: 3 },
-    boostDocument: (id) => (sections[id].address.includes('.zh.html') === isChinese ? 1 : 0.3),
-  };
-  let found = index.search(query, options);
-  if (found.length === 0) {
-    found = index.search(query, CHINESE.test(query) ? { ...options, combineWith: 'OR' } : { ...options, fuzzy: 0.2 });
-  }
+  const found = index.search(query);
+  const languageWeight = ({ id }) => (sections[id].address.includes('.zh.html') === isChinese ? 1 : 0.3);
   // The name of a flag or a metric consists of common words: sections with the whole name are better.
   const hasPhrase = ({ id }) => `${sections[id].heading} ${sections[id].text}`.toLowerCase().includes(phrase);
-  const score = (result) => result.score * (terms(query).length > 1 && hasPhrase(result) ? 4 : 1);
+  const hasManyTerms = terms(query).length > 1;
+  const score = (result) => result.score * languageWeight(result) * (hasManyTerms && hasPhrase(result) ? 4 : 1);
   const best = found.map((result) => ({ ...result, score: score(result) })).sort((a, b) => b.score - a.score);
   const summary = isChinese ? `找到 ${found.length} 个章节` : `Sections found: ${found.length}`;
   return [element('p', summary), ...best.slice(0, RESULTS_MAX).map((result) => show(result, phrase))];

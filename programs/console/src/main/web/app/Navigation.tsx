@@ -1,4 +1,4 @@
-import { signal } from '@preact/signals';
+import { signal } from '../signals';
 import { useEffect, useRef } from 'preact/hooks';
 import { Icon } from '../parts/Icon';
 import { language, t } from '../text';

@@ -1,4 +1,4 @@
-import { batch, computed, signal } from '@preact/signals';
+import { batch, computed, signal } from '../signals';
 
 /**
  * The current page and its parameters, stored after the `#` of the address, so that links to them can be

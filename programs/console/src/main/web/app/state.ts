@@ -1,4 +1,4 @@
-import { computed, signal } from '@preact/signals';
+import { computed, signal } from '../signals';
 import { look, leaderOf, nameOf, type MemberPicture, type Picture } from '../api/cluster';
 import { isLoginNeeded, reason, Refusal } from '../api/gateway';
 import type { Text } from '../text';

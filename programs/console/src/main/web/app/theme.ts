@@ -1,4 +1,4 @@
-import { effect, signal } from '@preact/signals';
+import { effect, signal } from '../signals';
 
 /** The colour theme, stored in the browser. */
 export type Theme = 'system' | 'light' | 'dark';

@@ -1,4 +1,4 @@
-import type { Signal } from '@preact/signals';
+import type { Signal } from '../signals';
 import { t } from '../text';
 
 const SPEEDS = [0.05, 0.1, 0.25, 0.5, 1, 2];

@@ -1,4 +1,4 @@
-import { signal } from '@preact/signals';
+import { signal } from '../signals';
 import { isLoginNeeded } from '../api/gateway';
 import {
   MEMBERS, MILLIS_MAX, type Message, type Move, type Note, type Progress, type Script, type State,

@@ -1,4 +1,4 @@
-import { signal } from '@preact/signals';
+import { signal } from '../signals';
 import { clockTime, duration } from '../text';
 
 /** The current time, updated once a second, for all components that show an age. */

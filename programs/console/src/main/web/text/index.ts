@@ -1,4 +1,4 @@
-import { computed, effect, signal } from '@preact/signals';
+import { computed, effect, signal } from '../signals';
 import { en } from './en';
 import { zh } from './zh';
 

@@ -1,4 +1,4 @@
-import { batch, computed, signal } from '@preact/signals';
+import { batch, computed, signal } from '../../signals';
 import { LabSocket } from '../../api/labSocket';
 import {
   decodeSetup, encodeSetup, MOVES_MAX, RUN_MILLIS,

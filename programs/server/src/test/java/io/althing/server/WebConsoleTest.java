@@ -118,6 +118,13 @@ class WebConsoleTest {
     }
 
     @Test
+    void codeInTheDocumentationIsHighlightedAndEscaped() throws IOException {
+        assertThat(get("/ui/docs/use/java-sdk.html"))
+                .contains("<span class=\"keyword\">try</span>", "<span class=\"string\">&quot;")
+                .contains("&lt;<span class=\"keyword\">dependency</span>&gt;");
+    }
+
+    @Test
     void everyLinkOfTheDocumentationWorks() throws IOException {
         Pattern link = Pattern.compile(" (?:href|src)=\"(?!https?:)([^\"]*)\"");
         Map<String, String> responses = new HashMap<>(Map.of("/ui/docs/", get("/ui/docs/")));
@@ -160,7 +167,7 @@ class WebConsoleTest {
                 "/ui/nothing",
                 "/ui/docs/nothing.html",
                 "/ui/docs/use/",
-                "/ui/docs/../licences.md",
+                "/ui/docs/../licences/preact/LICENSE",
                 "/ui/docs/%2e%2e/%2e%2e/server/Main.class",
                 "/ui/../version",
                 "/ui/%2e%2e/%2e%2e/Main.class",

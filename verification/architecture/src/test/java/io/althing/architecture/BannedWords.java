@@ -23,8 +23,7 @@ record BannedWords(Map<String, String> replacements, Map<String, List<String>> a
             "(^|.*/)(althing|pom\\.xml|[^/]*\\.(java|kt|ts|tsx|sh|yaml|yml|md|json|proto|txt|script|html))");
 
     /// The list itself, generated files, and the inputs of fuzz tests.
-    private static final Pattern EXEMPT =
-            Pattern.compile("chaos\\.html|.*/(banned-words\\.txt|package-lock\\.json|corpus/[^/]*)");
+    private static final Pattern EXEMPT = Pattern.compile("chaos\\.html|.*/(banned-words\\.txt|corpus/[^/]*)");
 
     static BannedWords read() throws IOException {
         return parse(Files.readAllLines(LIST));

@@ -10,10 +10,8 @@ import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,14 +20,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Assumptions;
 
-/// A real browser: the installed Chromium, driven by the Playwright driver among the console's npm
-/// packages. Nothing is downloaded.
+/// A real browser: the installed Chromium, driven by Playwright. No browser is downloaded.
 final class ConsoleBrowser implements AutoCloseable {
-    private static final Path LIBRARY = Path.of("../../programs/console/node_modules/playwright-core");
-
-    /// The Playwright driver, prepared once per JVM.
-    private static final Path DRIVER = Path.of("target/playwright");
-
     private static final int WIDTH = 1280;
     private static final int HEIGHT = 800;
 
@@ -55,23 +47,16 @@ final class ConsoleBrowser implements AutoCloseable {
     /// Skips the test without a browser, and names the package to install.
     static ConsoleBrowser open() {
         Optional<Path> chromium = onPath("chromium", "chromium-browser", "google-chrome");
-        Optional<Path> node = onPath("node", "nodejs");
         Assumptions.assumeTrue(
                 chromium.isPresent(), "no browser to test the console with: install the package chromium");
-        Assumptions.assumeTrue(node.isPresent(), "no Node.js to drive a browser with: install the package nodejs");
-        Assumptions.assumeTrue(
-                Files.isDirectory(LIBRARY), "the console's libraries are not there: run 'npm ci' in console/");
         if (shared == null) {
             PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE_MILLIS);
-            shared = launch(chromium.orElseThrow(), node.orElseThrow());
+            shared = launch(chromium.orElseThrow());
         }
         return new ConsoleBrowser(shared);
     }
 
-    private static Browser launch(Path chromium, Path node) {
-        prepareDriver("package", LIBRARY.toAbsolutePath().normalize());
-        prepareDriver("node", node);
-        System.setProperty("playwright.cli.dir", DRIVER.toAbsolutePath().toString());
+    private static Browser launch(Path chromium) {
         Playwright playwright = Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
         return playwright
@@ -81,21 +66,6 @@ final class ConsoleBrowser implements AutoCloseable {
                         .setChromiumSandbox(false)
                         .setArgs(List.of("--disable-gpu"))
                         .setTimeout(60_000));
-    }
-
-    private static void prepareDriver(String name, Path target) {
-        Path link = DRIVER.resolve(name);
-        try {
-            Files.createDirectories(DRIVER);
-            if (!Files.exists(link)) {
-                // Another JVM may do the same at this moment.
-                Path own = DRIVER.resolve(name + ProcessHandle.current().pid());
-                Files.createSymbolicLink(own, target);
-                Files.move(own, link, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot prepare the Playwright driver", e);
-        }
     }
 
     private static Optional<Path> onPath(String... names) {
