@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.testkit.AlthingTest;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
 import java.net.URI;
@@ -54,9 +55,9 @@ class BankWithoutSdkTest {
     /// Returns its URL.
     private String startBank() throws IOException {
         String python = ForeignPrograms.pythonWith("sqlite3").toString();
-        Process process = new ProcessBuilder(python, "participant/bank.py", "0", folder + "/" + banks.size() + ".db")
-                .redirectError(folder.resolve(banks.size() + ".log").toFile())
-                .start();
+        Process process = ChildProgram.of(python, "participant/bank.py", "0", folder + "/" + banks.size() + ".db")
+                .errorsTo(folder.resolve(banks.size() + ".log"))
+                .startPiped();
         banks.add(process);
         return process.inputReader().readLine();
     }

@@ -3,8 +3,8 @@ package io.althing.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,12 +32,12 @@ class CompletionTest {
     }
 
     private static List<String> run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        List<String> lines = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+        return ChildProgram.of(command)
+                .run()
+                .orThrow()
                 .lines()
+                .map(String::strip)
                 .toList();
-        assertThat(process.waitFor()).as(lines.toString()).isZero();
-        return lines.stream().map(String::strip).toList();
     }
 
     @Test

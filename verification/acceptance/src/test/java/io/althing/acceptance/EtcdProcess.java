@@ -1,12 +1,14 @@
 package io.althing.acceptance;
 
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.MemberPages;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A real etcd with one member on free ports.
@@ -19,13 +21,6 @@ public final class EtcdProcess implements AutoCloseable {
     private EtcdProcess(Process process, int clientPort) {
         this.process = process;
         this.clientPort = clientPort;
-    }
-
-    /// Whether a program of this name is on the path.
-    public static boolean isOnPath(String program) {
-        return Pattern.compile(":")
-                .splitAsStream(System.getenv("PATH"))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     }
 
     public static EtcdProcess start(Path root) throws IOException {
@@ -66,14 +61,11 @@ public final class EtcdProcess implements AutoCloseable {
                 "--advertise-client-urls=" + client,
                 "--listen-peer-urls=" + peer));
         command.addAll(identity);
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(root.resolve("etcd.log").toFile())
-                .start();
-        EtcdProcess etcd = new EtcdProcess(process, clientPort);
-        ProcessCluster.await(
-                "etcd serves", () -> ProcessCluster.page(client, "/health").contains("\"true\""));
-        return etcd;
+        RunningProgram etcd = ChildProgram.of(command)
+                .logTo(root.resolve("etcd.log"))
+                .start()
+                .await("serve", () -> MemberPages.isHealthy(client));
+        return new EtcdProcess(etcd.process(), clientPort);
     }
 
     private static int freePort() throws IOException {
@@ -90,7 +82,6 @@ public final class EtcdProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly();
-        ProcessCluster.awaitEnd(process);
+        ChildProgram.kill(process);
     }
 }

@@ -2,6 +2,8 @@ package io.althing.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,12 +21,12 @@ import org.junit.jupiter.api.Test;
 
 /// The JSON gateway of a real process as scripts use it.
 class GatewayTest {
-    private static Cluster cluster;
+    private static TestCluster cluster;
     private static HttpClient client;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new LocalCluster(1);
+        cluster = TestCluster.start(1);
         client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     }
 
@@ -36,7 +38,7 @@ class GatewayTest {
     }
 
     private static HttpRequest request(String path, String body) {
-        return HttpRequest.newBuilder(URI.create(cluster.endpoint(0) + path))
+        return HttpRequest.newBuilder(URI.create(cluster.url(0) + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
     }
@@ -65,7 +67,7 @@ class GatewayTest {
         assertThat(mistake.body()).contains("the body is not a RangeRequest in JSON");
         assertThat(post("/v3/kv/nothing", "{}").body())
                 .isEqualTo("{\"code\":5,\"message\":\"Not Found\",\"details\":[]}");
-        HttpRequest get = HttpRequest.newBuilder(URI.create(cluster.endpoint(0) + "/v3/kv/put"))
+        HttpRequest get = HttpRequest.newBuilder(URI.create(cluster.url(0) + "/v3/kv/put"))
                 .build();
         HttpResponse<String> wrong = client.send(get, HttpResponse.BodyHandlers.ofString());
         assertThat(wrong.statusCode()).isEqualTo(405);
@@ -96,7 +98,7 @@ class GatewayTest {
             }
             assertThat(watchers()).isEqualTo("1");
         }
-        ProcessCluster.await("the watcher is closed", () -> watchers().equals("0"));
+        Polling.await("the watcher is closed", () -> watchers().equals("0"));
     }
 
     /// The end of a response must not overtake its last lines, which other threads write.

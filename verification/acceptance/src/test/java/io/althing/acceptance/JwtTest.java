@@ -3,6 +3,8 @@ package io.althing.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.server.tls.TestAuthority;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,7 +30,7 @@ class JwtTest {
         TestAuthority.write(own, new PemObject("PRIVATE KEY", keys.getPrivate().getEncoded()));
         TestAuthority.write(known, new PemObject("PUBLIC KEY", keys.getPublic().getEncoded()));
         String tokens = "jwt,sign-method=RS256,pub-key=" + known + ",priv-key=" + own + ",ttl=10m";
-        try (Cluster cluster = new LocalCluster(3, "--bcrypt-cost", "4", "--auth-token", tokens)) {
+        try (TestCluster cluster = TestCluster.start(3, "--bcrypt-cost", "4", "--auth-token", tokens)) {
             Etcdctl etcdctl = new Etcdctl(cluster);
             etcdctl.run("user", "add", "root:secret");
             etcdctl.run("user", "grant-role", "root", "root");
@@ -36,19 +38,19 @@ class JwtTest {
             assertThat(etcdctl.run("--user", "root:secret", "put", "a", "1")).isEqualTo("OK\n");
             assertThat(etcdctl.run("--user", "root:guess", "put", "a", "1")).contains("authentication failed");
 
-            String answer = post(
-                    cluster.endpoint(0), "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"secret\"}", "");
+            String answer =
+                    post(cluster.url(0), "/v3/auth/authenticate", "{\"name\":\"root\",\"password\":\"secret\"}", "");
             String token = answer.replaceFirst("(?s).*\"token\": ?\"([^\"]+)\".*", "$1");
             assertThat(token).matches("[\\w-]+\\.[\\w-]+\\.[\\w-]+");
             for (int i = 0; i < 3; i++) {
-                assertThat(post(cluster.endpoint(i), "/v3/kv/range", "{\"key\":\"YQ==\"}", token))
+                assertThat(post(cluster.url(i), "/v3/kv/range", "{\"key\":\"YQ==\"}", token))
                         .contains("\"value\":\"MQ==\"");
             }
             assertThat(etcdctl.run("--user", "root:secret", "role", "add", "some"))
                     .isEqualTo("Role some created\n");
-            String leader = cluster.endpoint(cluster.leader());
+            String leader = cluster.url(cluster.leader());
             // The member that created the role may apply it before the leader does.
-            ProcessCluster.await(
+            Polling.await(
                     "the token is refused",
                     () -> post(leader, "/v3/kv/range", "{\"key\":\"YQ==\"}", token)
                             .contains("revision of auth store is old"));

@@ -3,6 +3,8 @@ package io.althing.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DefragmentRequest;
 import io.etcd.jetcd.api.HashKVRequest;
@@ -88,13 +90,13 @@ class MetricsTest {
         return types;
     }
 
-    private static MetricsScrape scrape(Cluster cluster, int i) {
+    private static MetricsScrape scrape(TestCluster cluster, int i) {
         return new MetricsScrape(cluster.metrics(i));
     }
 
-    private static int leader(Cluster cluster, int members) {
+    private static int leader(TestCluster cluster, int members) {
         int[] leader = {-1};
-        ProcessCluster.await("a member reports that it leads", () -> {
+        Polling.await("a member reports that it leads", () -> {
             for (int i = 0; i < members && leader[0] < 0; i++) {
                 if (scrape(cluster, i).value("etcd_server_is_leader") == 1) {
                     leader[0] = i;
@@ -107,7 +109,7 @@ class MetricsTest {
 
     @Test
     void everyMetricExistsAndIsCorrect() throws Exception {
-        try (LocalCluster cluster = new LocalCluster(3, "--metrics=extensive", "--quota-backend-bytes=5000000")) {
+        try (TestCluster cluster = TestCluster.start(3, "--metrics=extensive", "--quota-backend-bytes=5000000")) {
             int at = leader(cluster, 3);
             MetricsScrape before = scrape(cluster, at);
             assertThat(before.types).containsAllEntriesOf(EXPECTED);
@@ -117,7 +119,7 @@ class MetricsTest {
             try {
                 StreamObserver<WatchRequest> watch = watch(channel, events);
                 work(channel);
-                ProcessCluster.await("all events", () -> events.get() == 26);
+                Polling.await("all events", () -> events.get() == 26);
                 MetricsScrape after = scrape(cluster, at);
                 assertThat(difference(before, after, "etcd_mvcc_put_total")).isEqualTo(22);
                 assertThat(difference(before, after, "etcd_mvcc_delete_total")).isEqualTo(2);
@@ -144,13 +146,13 @@ class MetricsTest {
             } finally {
                 channel.shutdownNow();
             }
-            ProcessCluster.await(
+            Polling.await(
                     "the stream is closed",
                     () -> scrape(cluster, at).value("etcd_debugging_mvcc_watch_stream_total") == 0);
             int stopped = (at + 1) % 3;
             cluster.stop(stopped);
             // Only the leader sends heartbeats, and a busy machine may have caused an election.
-            ProcessCluster.await(
+            Polling.await(
                     "failed sends are counted",
                     () -> IntStream.range(0, 3)
                             .filter(i -> i != stopped)

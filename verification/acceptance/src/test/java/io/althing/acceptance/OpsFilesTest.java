@@ -3,6 +3,9 @@ package io.althing.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.server.config.ServerConfig;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -88,8 +91,8 @@ class OpsFilesTest {
         // Prometheus adds this metric itself.
         asked.remove("up");
         assertThat(asked).contains("althing_write_stage_seconds_bucket", "etcd_server_has_leader");
-        try (Cluster cluster = new LocalCluster(3, "--protocols=redis", "--redis-listen-urls=tcp://127.0.0.1:0")) {
-            MetricsScrape page = new MetricsScrape(cluster.get(0, "/metrics"));
+        try (TestCluster cluster = TestCluster.start(3, "--protocols=redis", "--redis-listen-urls=tcp://127.0.0.1:0")) {
+            MetricsScrape page = new MetricsScrape(cluster.page(0, "/metrics"));
             Set<String> present = page.samples.stream()
                     .map(MetricsScrape.Sample::name)
                     .collect(Collectors.toCollection(TreeSet::new));
@@ -166,7 +169,7 @@ class OpsFilesTest {
     @Test
     void theHealthCheckDetectsAStoppedMember() throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/bash")), "no /bin/bash here");
-        try (LocalCluster cluster = new LocalCluster(1)) {
+        try (TestCluster cluster = TestCluster.start(1)) {
             Path script = directory.resolve("healthcheck");
             Files.writeString(
                     script,
@@ -181,9 +184,7 @@ class OpsFilesTest {
     }
 
     private static int health(Path script, String probe) throws IOException {
-        return ProcessCluster.awaitEnd(new ProcessBuilder("/bin/bash", script.toString(), probe)
-                .redirectErrorStream(true)
-                .start());
+        return ChildProgram.of("/bin/bash", script.toString(), probe).run().exitCode();
     }
 
     private void accepts(String flags) throws Exception {
@@ -198,10 +199,7 @@ class OpsFilesTest {
         return text.substring(text.indexOf(mark) + mark.length());
     }
 
-    private static Process tool(String... command) throws IOException {
-        boolean isThere = Arrays.stream(System.getenv("PATH").split(":"))
-                .anyMatch(place -> Files.isExecutable(Path.of(place, command[0])));
-        Assumptions.assumeTrue(isThere, command[0] + " is not installed here");
-        return new ProcessBuilder(command).redirectErrorStream(true).start();
+    private static Process tool(String name, String... arguments) throws IOException {
+        return ChildProgram.of(ForeignPrograms.find(name), arguments).startPiped();
     }
 }

@@ -6,6 +6,9 @@ import io.althing.server.tls.CommandTls;
 import io.althing.server.tls.TestAuthority;
 import io.althing.server.tls.TestAuthority.Issued;
 import io.althing.server.tls.TestAuthority.Wanted;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ServerProgram;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.GetOption;
@@ -46,7 +49,7 @@ class TlsTest {
     private static TestAuthority authority;
 
     private static Path trusted;
-    private static ProcessCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
@@ -56,7 +59,7 @@ class TlsTest {
         for (int i = 0; i < 3; i++) {
             issueMember(authority, i);
         }
-        cluster = new ProcessCluster(root, 3, "--bcrypt-cost", "4")
+        cluster = TestCluster.ofProcesses(root, 3, "--bcrypt-cost", "4")
                 .withTls(
                         "--cert-file=" + root.resolve("m{i}.pem"),
                         "--key-file=" + root.resolve("m{i}.key"),
@@ -101,7 +104,7 @@ class TlsTest {
                     shown.key().toString()));
         }
         all.addAll(List.of(arguments));
-        return new Etcdctl(cluster.tlsEndpoints()).run(all.toArray(String[]::new));
+        return new Etcdctl(cluster.tlsUrls()).run(all.toArray(String[]::new));
     }
 
     private String log(int i) {
@@ -139,7 +142,7 @@ class TlsTest {
     @Test
     void theConsoleShowsMembersThatNeedClientCertificates() throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpRequest look = HttpRequest.newBuilder(URI.create(cluster.endpoint(0) + "/ui/cluster"))
+            HttpRequest look = HttpRequest.newBuilder(URI.create(cluster.url(0) + "/ui/cluster"))
                     .header("content-type", "application/json")
                     .POST(HttpRequest.BodyPublishers.ofString("{}"))
                     .build();
@@ -177,12 +180,12 @@ class TlsTest {
         cluster.stop(2);
         // It has the member's data and address, and trusts the right authority.
         issueMember(others, 2);
-        cluster.start(2);
+        cluster.restart(2);
         String refusal = "event=tls_refused side=peer";
-        ProcessCluster.await("both members refuse it", () -> log(0).contains(refusal) && log(1).contains(refusal));
+        Polling.await("both members refuse it", () -> log(0).contains(refusal) && log(1).contains(refusal));
         String reason = "the certificate of CN=m2 is signed by no authority in " + trusted;
-        ProcessCluster.await(reason, () -> log(0).contains(reason));
-        assertThat(cluster.get(2, "/health")).doesNotContain("\"true\"");
+        Polling.await(reason, () -> log(0).contains(reason));
+        assertThat(cluster.page(2, "/health")).doesNotContain("\"true\"");
         cluster.awaitServing(cluster.leader());
 
         issueMember(authority, 2);
@@ -193,7 +196,7 @@ class TlsTest {
     void statusAndWaitReadySupportCertificates() throws IOException {
         Issued client = authority.issue("client", Wanted.of("client"));
         String[] shown = {
-            "--endpoints", String.join(",", cluster.tlsEndpoints()),
+            "--endpoints", String.join(",", cluster.tlsUrls()),
             "--cacert", trusted.toString(),
             "--cert", client.certificate().toString(),
             "--key", client.key().toString(),
@@ -210,7 +213,7 @@ class TlsTest {
     private static String command(String name, String... arguments) throws IOException {
         List<String> all = new ArrayList<>(List.of(name));
         all.addAll(List.of(arguments));
-        return ProcessCluster.run(all.toArray(String[]::new));
+        return ServerProgram.ofProperty().run(all);
     }
 
     /// Replaces the authority: first members trust both, then they get certificates of the new one,
@@ -226,7 +229,7 @@ class TlsTest {
         AtomicBoolean isOver = new AtomicBoolean();
         AtomicLong written = new AtomicLong();
         try (Client jetcd = Client.builder()
-                .endpoints(cluster.tlsEndpoints().toArray(String[]::new))
+                .endpoints(cluster.tlsUrls().toArray(String[]::new))
                 .sslContext(CommandTls.of(new CommandTls.Files(both, client.certificate(), client.key()), false)
                         .context())
                 .build()) {
@@ -259,14 +262,14 @@ class TlsTest {
 
     private static void restart(int i) throws IOException {
         cluster.stop(i);
-        cluster.start(i);
+        cluster.restart(i);
         cluster.awaitServing(i);
     }
 
     /// Repeats a write until it succeeds: a stopping member fails outstanding calls.
     private static void put(Client jetcd, String key) {
         ByteSequence bytes = ByteSequence.from(key, StandardCharsets.UTF_8);
-        ProcessCluster.await("a write of " + key, () -> {
+        Polling.await("a write of " + key, () -> {
             try {
                 jetcd.getKVClient().put(bytes, bytes).get(10, TimeUnit.SECONDS);
                 return true;
@@ -280,13 +283,13 @@ class TlsTest {
 
     private static void awaitMoreWrites(CompletableFuture<Void> traffic, AtomicLong written) {
         long now = written.get();
-        ProcessCluster.await("writes continue", () -> traffic.isDone() || written.get() >= now + 20);
+        Polling.await("writes continue", () -> traffic.isDone() || written.get() >= now + 20);
         assertThat(traffic).isNotDone();
     }
 
     private long countWith(Issued shown) throws Exception {
         try (Client jetcd = Client.builder()
-                .endpoints(cluster.tlsEndpoints().toArray(String[]::new))
+                .endpoints(cluster.tlsUrls().toArray(String[]::new))
                 .sslContext(CommandTls.of(new CommandTls.Files(trusted, shown.certificate(), shown.key()), false)
                         .context())
                 .build()) {

@@ -3,34 +3,23 @@ package io.althing.testkit;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.node.Member;
-import io.althing.node.MemberStartException;
-import io.althing.node.environment.FatalErrorHandler;
-import io.althing.raft.membership.MemberId;
 import io.althing.server.AlthingServer;
-import io.althing.server.config.ServerConfig;
-import io.althing.server.config.UsageException;
 import io.althing.testkit.process.ClusterStart;
 import io.althing.testkit.process.FileTrees;
+import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/// A cluster of real members in this process, with real consensus, disks and sockets, on free ports
-/// of the loopback interface. Its data is deleted when the cluster is closed.
+/// A cluster of real members, with real consensus, disks and sockets, on free ports of the loopback
+/// interface. The members run in this JVM, or as processes of the built program.
 ///
 /// ```java
 /// try (TestCluster cluster = TestCluster.start(3);
@@ -41,42 +30,32 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// Members are counted from 0. If a member halts because of an internal error, the next call here
-/// fails with an [AssertionError]. Only one thread at a time may start and stop members; the other
+/// To configure more than flags, create the cluster with [#inJvm] or [#ofProcesses], call the `with`
+/// methods, and then [#startAll()]. A `with` method applies to each member from its next start on.
+///
+/// ```java
+/// TestCluster cluster = TestCluster.inJvm(3).withProtocols("redis").startAll();
+/// int port = cluster.protocolPort(0, "redis");
+/// ```
+///
+/// Members are counted from 0. If a member in this JVM halts because of an internal error, the next
+/// call here fails with an [AssertionError]. Internal state, and faults of links and clocks, are
+/// available only for members in this JVM; for processes these methods throw an
+/// [IllegalStateException]. Only one thread at a time may configure, start and stop members; the other
 /// methods are thread-safe.
 public final class TestCluster implements AutoCloseable {
-    private static final int MEMBERS_MAX = 7;
-    private static final Duration LEADER_WAIT = Duration.ofSeconds(30);
-    private static final long POLL_NANOS = 5_000_000;
+    
 
     /// Another process may take a free port before a member binds it.
     private static final int ATTEMPTS = 5;
 
-    private final Path root;
-    private final IntFunction<List<String>> flags;
-    private final List<String> names;
-    private final List<Integer> peerPorts;
-    private final List<Integer> clientPorts;
-    private final TreeMap<Integer, AlthingServer> running = new TreeMap<>();
+    private final ClusterLayout layout;
+    private final ClusterMembers members;
+    private volatile boolean isClosed;
 
-    /// The faults of running members.
-    private final TreeMap<Integer, MemberFaults> faults = new TreeMap<>();
-
-    /// Members that are paused or cut off do not count for a leader.
-    private final Set<Integer> paused = new TreeSet<>();
-
-    private final LinkFaults linkFaults;
-    private volatile @Nullable AssertionError halted;
-    private boolean isClosed;
-
-    private TestCluster(Path root, int members, IntFunction<List<String>> flags) throws IOException {
-        this.root = root;
-        this.flags = flags;
-        this.names = IntStream.range(0, members).mapToObj(i -> "m" + i).toList();
-        this.linkFaults = new LinkFaults(members);
-        List<Integer> ports = FreePorts.take(2 * members);
-        this.peerPorts = ports.subList(0, members);
-        this.clientPorts = ports.subList(members, 2 * members);
+    private TestCluster(ClusterLayout layout, ClusterMembers members) {
+        this.layout = layout;
+        this.members = members;
     }
 
     /// Starts a cluster and returns when it has a leader.
@@ -92,56 +71,219 @@ public final class TestCluster implements AutoCloseable {
 
     /// Like [#start(int, String...)], with flags that depend on the member's number, such as ports.
     public static TestCluster start(int members, IntFunction<List<String>> flags) {
-        if (members < 1 || members > MEMBERS_MAX) {
-            throw new IllegalArgumentException("a cluster has 1 to " + MEMBERS_MAX + " members, not " + members);
-        }
-        MemberStartException last = null;
+        AssertionError last = null;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             try {
-                TestCluster cluster = new TestCluster(Files.createTempDirectory("althing-testkit"), members, flags);
-                try {
-                    cluster.startAll();
-                    return cluster;
-                } catch (MemberStartException e) {
-                    cluster.close();
-                    last = e;
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException("cannot create the data directory of a test cluster", e);
+                return inJvm(members).withFlags(flags).startAll();
+            } catch (JvmMembers.StartFailure e) {
+                last = e;
             }
         }
         throw new IllegalStateException("no cluster started in " + ATTEMPTS + " attempts", last);
     }
 
-    private void startAll() throws MemberStartException {
-        ClusterStart start = ClusterStart.inProcess();
-        for (int member = 0; member < names.size(); member++) {
-            startMember(member);
+    /// Creates a cluster whose members will run in this JVM. Closing it deletes its data.
+    ///
+    /// @param flags as for [#withFlags(String...)]
+    public static TestCluster inJvm(int members, String... flags) {
+        int size = ClusterLayout.checkedSize(members);
+        try {
+            var layout = new ClusterLayout(Files.createTempDirectory("althing-testkit"), size, true);
+            return new TestCluster(layout, new JvmMembers(size)).withFlags(flags);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create the data directory of a test cluster", e);
         }
-        leader();
-        await("members that have caught up", () -> running.keySet().stream().allMatch(this::isReady));
-        start.end();
     }
 
-    private boolean isReady(int member) {
-        return member(member).isCaughtUp() && EnabledFeatures.areComplete(member(member));
+    /// Creates a cluster whose members will be processes. The system property `althing.program` names
+    /// the folder that contains `althing.jar`.
+    ///
+    /// @param folder an existing folder for data and logs, which stay there after [#close()]
+    /// @param flags as for [#withFlags(String...)]
+    public static TestCluster ofProcesses(Path folder, int members, String... flags) {
+        var layout = new ClusterLayout(folder, ClusterLayout.checkedSize(members), false);
+        return new TestCluster(layout, new ProcessMembers(layout)).withFlags(flags);
+    }
+
+    /// Starts a process of `serve` that has only these flags, for example to see that it refuses them.
+    /// The caller must end the process.
+    public static Process launch(Path log, List<String> flags) throws IOException {
+        return ServerProgram.ofProperty()
+                .forShortRuns()
+                .serve(log, flags)
+                .start()
+                .process();
+    }
+
+    /// Adds flags of `./althing serve`. In a flag, `{i}` stands for the number of the member.
+    public TestCluster withFlags(String... flags) {
+        return withFlags(member -> Stream.of(flags)
+                .map(flag -> flag.replace("{i}", Integer.toString(member)))
+                .toList());
+    }
+
+    /// Adds flags that depend on the number of the member.
+    public TestCluster withFlags(IntFunction<List<String>> flags) {
+        layout.moreFlags.add(flags);
+        return this;
+    }
+
+    /// Enables protocols on free ports, which stay the same when a member restarts.
+    ///
+    /// @param protocols names as in `--protocols`
+    public TestCluster withProtocols(String... protocols) {
+        for (String protocol : protocols) {
+            layout.protocols.enable(protocol, size());
+        }
+        return this;
+    }
+
+    /// Turns the protocols of [#withProtocols] off at one member.
+    public TestCluster withoutProtocolsAt(int member) {
+        layout.protocols.disableAt(member);
+        return this;
+    }
+
+    /// Enables TLS between members, and for clients on a second port: see [#tlsUrls()]. The first port
+    /// stays unencrypted.
+    ///
+    /// @param flags the flags that name the certificates, as for [#withFlags(String...)]
+    public TestCluster withTls(String... flags) {
+        layout.tlsPorts = ClusterLayout.freePorts(size());
+        return withFlags(flags);
+    }
+
+    /// Sets `--initial-cluster-token`.
+    public TestCluster withToken(String token) {
+        layout.token = token;
+        return this;
+    }
+
+    /// Lets the members start with a copy of the data of a new cluster, so that they accept all requests
+    /// sooner. Call this before the first start. Of the clusters with the same size above 1, only one
+    /// may run at a time in this JVM, because they use the same peer ports.
+    public TestCluster withPreparedData() {
+        PreparedData.copyTo(layout);
+        return this;
+    }
+
+    /// Adds options for the JVMs of member processes. They override the default options.
+    public TestCluster withJvmOptions(String... options) {
+        processes().jvmOptions.addAll(List.of(options));
+        return this;
+    }
+
+    /// Adds entries to the class path of member processes.
+    public TestCluster withPlugins(Path... entries) {
+        processes().plugins.addAll(List.of(entries));
+        return this;
+    }
+
+    /// Sets an environment variable of member processes.
+    public TestCluster withEnvironment(String name, String value) {
+        processes().environment.put(name, value);
+        return this;
+    }
+
+    /// Closes the cluster when this JVM ends, for a cluster that several test classes share.
+    public TestCluster closedAtExit() {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        return this;
+    }
+
+    /// Starts all members that do not run, and returns when all serve. If that fails, the cluster is
+    /// closed.
+    public TestCluster startAll() {
+        ClusterStart start = members instanceof JvmMembers ? ClusterStart.inProcess() : ClusterStart.ofProcesses();
+        try {
+            IntStream.range(0, size()).forEach(this::restart);
+            IntStream.range(0, size()).forEach(this::awaitServing);
+            // A process reports that it is healthy only when it has a leader.
+            if (members instanceof JvmMembers) {
+                leader();
+            }
+        } catch (RuntimeException | AssertionError e) {
+            close();
+            throw e;
+        }
+        start.end();
+        return this;
+    }
+
+    /// Waits until a running member has caught up and serves all requests.
+    public void awaitServing(int member) {
+        members.await("member " + member + " serves", () -> members.isReady(member));
+    }
+
+    /// Adds the user `root` with the role `root`, and turns authentication on.
+    public TestCluster enableAuthentication(String rootPassword) {
+        try (Althing anonymous = connect()) {
+            anonymous.access().addUser("root", rootPassword).await();
+            anonymous.access().grantRole("root", "root").await();
+            anonymous.access().enable().await();
+        }
+        return this;
     }
 
     public int size() {
-        return names.size();
+        return layout.size;
     }
 
     /// Returns the client addresses of all members, also of stopped ones.
     public List<URI> endpoints() {
-        String scheme = flags.apply(0).stream().anyMatch(flag -> flag.startsWith("--cert-file=")) ? "https" : "http";
-        return clientPorts.stream()
-                .map(port -> URI.create(scheme + "://127.0.0.1:" + port))
-                .toList();
+        return urls().stream().map(URI::create).toList();
     }
 
     /// Returns the client address of this member.
     public URI endpoint(int member) {
-        return endpoints().get(member);
+        return URI.create(url(member));
+    }
+
+    /// Returns [#endpoints()] as texts.
+    public List<String> urls() {
+        return IntStream.range(0, size()).mapToObj(this::url).toList();
+    }
+
+    /// Returns [#endpoint(int)] as a text, such as `http://127.0.0.1:12379`.
+    public String url(int member) {
+        return layout.url(member);
+    }
+
+    /// Returns the encrypted client addresses of a cluster [#withTls].
+    public List<String> tlsUrls() {
+        return IntStream.range(0, size()).mapToObj(layout::tlsUrl).toList();
+    }
+
+    public int clientPort(int member) {
+        return endpoint(member).getPort();
+    }
+
+    public int peerPort(int member) {
+        return layout.peerPorts.get(member);
+    }
+
+    /// Returns a port of a protocol. The ports of [#withProtocols] are known before the start. For a
+    /// protocol that flags have enabled, the member must be running in this JVM.
+    ///
+    /// @param name the protocol's name in `--protocols`, for its first port. After [#withProtocols], it
+    ///     can also be the name of a flag, such as `nacos-grpc-listen-urls`
+    public int protocolPort(int member, String name) {
+        return layout.protocols
+                .port(member, name)
+                .orElseGet(
+                        () -> server(member).protocolAddresses(name).getFirst().getPort());
+    }
+
+    /// Returns `127.0.0.1:PORT` for each running member that serves a protocol, with the leader first.
+    ///
+    /// @param name as for [#protocolPort(int, String)]
+    public List<String> protocolAddresses(String name) {
+        int leader = leader();
+        return IntStream.range(0, size())
+                .map(i -> (leader + i) % size())
+                .filter(member -> isRunning(member) && layout.protocols.areEnabledAt(member))
+                .mapToObj(member -> "127.0.0.1:" + protocolPort(member, name))
+                .toList();
     }
 
     /// Connects a client to all members. The caller must close it.
@@ -151,7 +293,7 @@ public final class TestCluster implements AutoCloseable {
 
     /// Connects a client to all members. The caller must close it.
     public Althing connect(AlthingOptions options) {
-        return Althing.connect(endpoints().stream().map(URI::toString).toList(), options);
+        return Althing.connect(urls(), options);
     }
 
     /// Returns a running member, for its internal state.
@@ -163,66 +305,77 @@ public final class TestCluster implements AutoCloseable {
 
     /// Returns the server of a running member, for its routes and addresses.
     public AlthingServer server(int member) {
-        AlthingServer server = running.get(member);
-        if (server == null) {
-            throw new IllegalStateException("member " + member + " is stopped");
-        }
-        return server;
+        return jvm().server(member);
     }
 
-    /// Returns the first port of a protocol on a running member. So a test can let the system
-    /// choose the port, with a flag such as `--zookeeper-listen-urls=tcp://127.0.0.1:0`.
-    ///
-    /// @param protocol its name in `--protocols`
-    /// @throws IllegalStateException if the member is stopped
-    public int protocolPort(int member, String protocol) {
-        return server(member).protocolAddresses(protocol).getFirst().getPort();
+    /// Returns the latest process of a member, which may have ended.
+    public Process process(int member) {
+        return processes().process(member);
+    }
+
+    /// Returns all flags with which a member starts.
+    public List<String> flags(int member) {
+        return layout.flags(member);
+    }
+
+    /// Returns the data directory of a member.
+    public Path directory(int member) {
+        return layout.directory(member);
+    }
+
+    /// Returns the file to which the processes of a member append their output.
+    public Path log(int member) {
+        return layout.log(member);
+    }
+
+    /// Returns the last lines of the logs of member processes, for failure messages.
+    public String logs() {
+        return members.logs();
+    }
+
+    /// Returns an HTTP page of a member, or an empty text if the request fails.
+    public String page(int member, String path) {
+        return MemberPages.page(url(member), path);
+    }
+
+    /// Waits for the metrics page of a running member, which may stall for longer than one request.
+    public String metrics(int member) {
+        return MemberPages.awaitMetrics(url(member));
+    }
+
+    /// Returns a value of the metrics page of a running member, or -1.
+    public long metric(int member, String name) {
+        return MemberPages.metric(metrics(member), name);
+    }
+
+    /// Waits until all members have applied the same entries, with the same result.
+    public void awaitEqualStates() {
+        MemberPages.awaitEqualStates(urls());
     }
 
     public boolean isRunning(int member) {
-        return running.containsKey(member);
+        return members.isRunning(member);
     }
 
-    /// Waits, at most 30 s, until a majority of all members agrees on a leader that is running and
-    /// neither paused nor cut off. Returns its number.
+    /// Whether a member responds, and believes that it leads.
+    public boolean isLeader(int member) {
+        return MemberPages.isLeader(url(member));
+    }
+
+    /// Waits, at most 60 s, for a leader that is running and neither paused nor cut off. Returns its
+    /// number. For members in this JVM, a majority of all members must agree on it.
     ///
     /// @throws AssertionError on timeout, or if a member halted
     public int leader() {
         int[] found = {-1};
-        await("leader", () -> {
-            found[0] = agreedLeader();
+        members.await("a member leads", () -> {
+            found[0] = members.leader();
             return found[0] >= 0;
         });
         return found[0];
     }
 
-    private void await(String what, BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + LEADER_WAIT.toNanos();
-        while (System.nanoTime() - deadlineNanos < 0) {
-            check();
-            if (condition.getAsBoolean()) {
-                return;
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        throw new AssertionError("no " + what + " within " + LEADER_WAIT + "; running members: " + running.keySet());
-    }
-
-    private int agreedLeader() {
-        List<Integer> present = running.keySet().stream()
-                .filter(member -> !paused.contains(member) && !linkFaults.isAlone(member))
-                .toList();
-        for (int candidate : present) {
-            long id = member(candidate).status().memberId();
-            long followers = present.stream()
-                    .filter(each -> member(each).status().leaderId() == id)
-                    .count();
-            if (followers * 2 > names.size()) {
-                return candidate;
-            }
-        }
-        return -1;
-    }
+    
 
     /// Ends a session or lease, as the cluster does after its TTL without a heartbeat: the next
     /// waiter gets what it held, and its client does not know before its next request. So a test
@@ -248,17 +401,13 @@ public final class TestCluster implements AutoCloseable {
     ///
     /// @throws IllegalStateException if it is stopped
     public void pause(int member) {
-        member(member);
-        paused.add(member);
-        faultsOf(member).pause();
+        members.pause(member);
     }
 
     /// Resumes a paused member. Has no effect if it is not paused.
     public void resume(int member) {
-        if (paused.remove(member)) {
-            faultsOf(member).resume();
-        }
-        check();
+        members.resume(member);
+        members.check();
     }
 
     /// Cuts a member off from all others, in both directions. Clients still reach it. Has no effect
@@ -266,30 +415,26 @@ public final class TestCluster implements AutoCloseable {
     ///
     /// @throws IllegalStateException if it is stopped
     public void cut(int member) {
-        member(member);
-        linkFaults.cutOff(member);
-        linkFaults.apply(faults, this::id);
+        server(member);
+        jvm().changeLinks(links -> links.cutOff(member));
     }
 
     /// Reconnects a member that was cut off. Has no effect if it was not.
     public void mend(int member) {
-        linkFaults.mend(member);
-        linkFaults.apply(faults, this::id);
-        check();
+        jvm().changeLinks(links -> links.mend(member));
+        members.check();
     }
 
     /// Cuts the link between two members, in both directions: their connections break; other links
     /// are not affected. The link stays cut when one of them restarts.
     public void cutLink(int one, int other) {
-        linkFaults.cut(one, other);
-        linkFaults.apply(faults, this::id);
+        jvm().changeLinks(links -> links.cut(one, other));
     }
 
     /// Loses all messages from one member to another, but not in the other direction. Connections
     /// stay open, and neither member sees an error.
     public void cutOneWay(int from, int to) {
-        linkFaults.lose(from, to);
-        linkFaults.apply(faults, this::id);
+        jvm().changeLinks(links -> links.lose(from, to));
     }
 
     /// Delays all messages between two members, in both directions. None is lost, and their order
@@ -297,104 +442,78 @@ public final class TestCluster implements AutoCloseable {
     ///
     /// @param way extra delay per message; zero ends the delay
     public void slow(int one, int other, Duration way) {
-        linkFaults.slow(one, other, way);
-        linkFaults.apply(faults, this::id);
+        jvm().changeLinks(links -> links.slow(one, other, way));
     }
 
     /// Removes all faults of the link between two members. Has no effect if there are none.
     public void mendLink(int one, int other) {
-        linkFaults.mend(one, other);
-        linkFaults.apply(faults, this::id);
-        check();
-    }
-
-    private MemberId id(int member) {
-        return new MemberId(member(member).status().memberId());
+        jvm().changeLinks(links -> links.mend(one, other));
+        members.check();
     }
 
     /// Sets a member's wall clock ahead of the true time, or behind it, until the member stops.
     public void shiftClock(int member, Duration error) {
-        faultsOf(member).clockErrorMillis = error.toMillis();
-    }
-
-    private MemberFaults faultsOf(int member) {
-        return Objects.requireNonNull(faults.get(member));
+        jvm().faultsOf(member).clockErrorMillis = error.toMillis();
     }
 
     /// Stops a member cleanly; its data stays. A paused or isolated member is resumed and
     /// reconnected first. Has no effect if it is stopped.
-    public void stop(int member) {
-        resume(member);
-        mend(member);
-        faults.remove(member);
-        AlthingServer server = running.remove(member);
-        if (server != null) {
-            server.close();
-        }
-        check();
+    ///
+    /// @return the exit code of a process, which gets SIGTERM; 0 for a member in this JVM
+    public int stop(int member) {
+        int exitCode = members.stop(member);
+        members.check();
+        return exitCode;
     }
 
-    /// Starts a stopped member again, with its data and ports. Has no effect if it runs.
+    /// Kills a member process with SIGKILL. A member in this JVM stops without transferring its
+    /// leadership, but still closes its files.
+    public void kill(int member) {
+        members.kill(member);
+        members.check();
+    }
+
+    /// Starts a member with its data and ports, also for the first time. Has no effect if it runs. Use
+    /// [#awaitServing(int)] to wait for it.
     public void restart(int member) {
-        try {
-            startMember(member);
-        } catch (MemberStartException e) {
-            throw new AssertionError("member " + member + " cannot be restarted", e);
+        if (!isClosed && !isRunning(member)) {
+            members.start(member, flags(member));
         }
-        check();
+        members.check();
     }
 
-    private void startMember(int member) throws MemberStartException {
-        if (isClosed || running.containsKey(member)) {
-            return;
-        }
-        List<String> founders = IntStream.range(0, size())
-                .mapToObj(i -> names.get(i) + "=http://127.0.0.1:" + peerPorts.get(i))
-                .toList();
-        String clients = endpoint(member).toString();
-        String peers = "http://127.0.0.1:" + peerPorts.get(member);
-        try {
-            List<String> all = new ArrayList<>(List.of(
-                    "--name=" + names.get(member),
-                    "--data-dir=" + root.resolve(names.get(member)),
-                    "--listen-client-urls=" + clients,
-                    "--listen-peer-urls=" + peers,
-                    "--initial-cluster=" + String.join(",", founders),
-                    // Otherwise a test that adds a member would have to wait until the others have been connected for
-                    // some seconds.
-                    "--strict-reconfig-check=false"));
-            all.addAll(flags.apply(member));
-            MemberFaults own = new MemberFaults();
-            FatalErrorHandler onHalt = new FailOnDefect(member, failure -> halted = failure);
-            running.put(member, AlthingServer.start(ServerConfig.of(all), onHalt, own::around));
-            faults.put(member, own);
-            linkFaults.apply(faults, this::id);
-        } catch (UsageException e) {
-            throw new IllegalStateException("invalid flags for the test cluster: " + e.getMessage(), e);
-        }
+    ClusterLayout layout() {
+        return layout;
     }
 
-    private void check() {
-        AssertionError failure = halted;
-        if (failure != null) {
-            throw failure;
+    private JvmMembers jvm() {
+        if (members instanceof JvmMembers jvm) {
+            return jvm;
         }
+        throw new IllegalStateException("this needs members in the JVM of the test: use TestCluster.inJvm");
     }
 
-    /// Stops all members and deletes their data.
+    private ProcessMembers processes() {
+        if (members instanceof ProcessMembers processes) {
+            return processes;
+        }
+        throw new IllegalStateException("this needs members that are processes: use TestCluster.ofProcesses");
+    }
+
+    /// Ends all members. The data of members in this JVM is deleted.
     ///
     /// @throws AssertionError if a member halted at any time
     @Override
     public void close() {
         isClosed = true;
-        faults.values().forEach(MemberFaults::resume);
-        running.values().forEach(AlthingServer::stop);
-        running.clear();
-        try {
-            FileTrees.delete(root);
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot delete the test cluster's data", e);
+        members.close();
+        if (members instanceof JvmMembers) {
+            try {
+                FileTrees.delete(layout.root);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot delete the test cluster's data", e);
+            }
         }
-        check();
+        members.check();
     }
 }

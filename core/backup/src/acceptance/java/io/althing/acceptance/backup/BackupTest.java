@@ -3,9 +3,10 @@ package io.althing.acceptance.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
 import io.althing.server.CtlRunner;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
@@ -48,7 +49,7 @@ class BackupTest {
         return ByteString.copyFromUtf8(text);
     }
 
-    private void put(ProcessCluster cluster, int member, int count) {
+    private void put(TestCluster cluster, int member, int count) {
         ManagedChannel channel = Requests.connect(cluster.clientPort(member));
         try {
             KVGrpc.KVBlockingStub kv = Requests.of(KVGrpc.newBlockingStub(channel));
@@ -72,7 +73,7 @@ class BackupTest {
         }
     }
 
-    private static SortedMap<String, String> content(ProcessCluster cluster, int member) {
+    private static SortedMap<String, String> content(TestCluster cluster, int member) {
         ManagedChannel channel = Requests.connect(cluster.clientPort(member));
         try {
             SortedMap<String, String> content = new TreeMap<>();
@@ -93,12 +94,12 @@ class BackupTest {
     }
 
     /// Waits until the leader has archived all applied entries, and returns the time.
-    private static Instant archived(ProcessCluster cluster) {
+    private static Instant archived(TestCluster cluster) {
         int leader = cluster.leader();
         // A follower may acknowledge a write before the leader applies it; the health check reads it.
         cluster.awaitServing(leader);
         long applied = cluster.metric(leader, "etcd_server_proposals_applied_total");
-        ProcessCluster.await(
+        Polling.await(
                 "entry " + applied + " is archived" + cluster.logs(),
                 () -> cluster.metric(leader, "althing_backup_archived_index") >= applied);
         return Instant.now();
@@ -117,7 +118,7 @@ class BackupTest {
         }
     }
 
-    private String restore(ProcessCluster cluster, int member, String... point) throws IOException {
+    private String restore(TestCluster cluster, int member, String... point) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("snapshot", "restore", "--from", vault().toString()));
         List<String> flags = cluster.flags(member);
         for (int at = 0; at < flags.size(); at += 2) {
@@ -138,8 +139,8 @@ class BackupTest {
 
     /// Restores into a cluster of one member, and returns its content.
     private SortedMap<String, String> restored(String name, String... point) throws IOException {
-        try (ProcessCluster cluster = new ProcessCluster(Files.createDirectory(root.resolve(name)), 1)) {
-            cluster.token = name;
+        try (TestCluster cluster = TestCluster.ofProcesses(Files.createDirectory(root.resolve(name)), 1)) {
+            cluster.withToken(name);
             assertThat(restore(cluster, 0, point)).contains("restored member m0");
             cluster.startAll();
             return content(cluster, 0);
@@ -148,7 +149,7 @@ class BackupTest {
 
     @Test
     void everyRevisionCanBeRestoredAfterACrashOfTheLeaderAndOfTheCluster() throws IOException {
-        try (ProcessCluster cluster = new ProcessCluster(
+        try (TestCluster cluster = TestCluster.ofProcesses(
                 root,
                 3,
                 "--backup-to",
@@ -169,10 +170,10 @@ class BackupTest {
             cluster.kill(killed);
             put(cluster, (killed + 1) % 3, 150);
             archived(cluster);
-            cluster.start(killed);
+            cluster.restart(killed);
             put(cluster, (killed + 1) % 3, 100);
             archived(cluster);
-            ProcessCluster.await("a full copy" + cluster.logs(), () -> isCopied());
+            Polling.await("a full copy" + cluster.logs(), () -> isCopied());
 
             String list = CtlRunner.output("backup", "list", "--from", vault().toString());
             assertThat(list).contains("full copy  ").contains("log        ").doesNotContain("missing");
@@ -206,7 +207,7 @@ class BackupTest {
         damaged[damaged.length / 2] ^= 1;
         Files.write(piece, damaged);
         Path target = Files.createDirectory(root.resolve("refused"));
-        try (ProcessCluster cluster = new ProcessCluster(target, 1)) {
+        try (TestCluster cluster = TestCluster.ofProcesses(target, 1)) {
             assertThat(restore(cluster, 0, "--index", lastIndex(pieces)))
                     .startsWith("althing: " + piece + " is damaged: its content does not match the hash at its end");
             assertThat(CtlRunner.output("backup", "verify", "--from", vault().toString()))
@@ -226,8 +227,8 @@ class BackupTest {
 
     private void assertALostClusterIsRestoredAndContinuesTheSameBackup() throws IOException {
         String[] flags = {"--backup-to", vault().toString(), "--backup-interval", "200ms"};
-        try (ProcessCluster cluster = new ProcessCluster(Files.createDirectory(root.resolve("new")), 3, flags)) {
-            cluster.token = "restored";
+        try (TestCluster cluster = TestCluster.ofProcesses(Files.createDirectory(root.resolve("new")), 3, flags)) {
+            cluster.withToken("restored");
             List<String> states = new ArrayList<>();
             String point = "--at";
             String value = "latest";
@@ -245,7 +246,7 @@ class BackupTest {
             assertThat(history.lastKey()).as("no revision is used again").isGreaterThan(1_000_000_000);
             archived(cluster);
             // The archived index rises as soon as a full copy begins.
-            ProcessCluster.await(
+            Polling.await(
                     "a complete full copy",
                     () -> IntStream.range(0, cluster.size())
                             .anyMatch(i -> cluster.metric(i, "althing_backup_fulls_total") > 0));
@@ -257,11 +258,11 @@ class BackupTest {
     @Test
     void membersServeWhileTheBackupStorageIsUnavailable() throws IOException {
         Files.write(vault(), new byte[1]);
-        try (ProcessCluster cluster =
-                new ProcessCluster(root, 1, "--backup-to", vault().toString(), "--backup-interval", "200ms")) {
+        try (TestCluster cluster =
+                TestCluster.ofProcesses(root, 1, "--backup-to", vault().toString(), "--backup-interval", "200ms")) {
             cluster.startAll();
             put(cluster, 0, 20);
-            ProcessCluster.await("failures are counted", () -> cluster.metric(0, "althing_backup_failures_total") > 0);
+            Polling.await("failures are counted", () -> cluster.metric(0, "althing_backup_failures_total") > 0);
             assertThat(content(cluster, 0)).isEqualTo(history.lastEntry().getValue());
             assertThat(cluster.metric(0, "althing_backup_last_success_timestamp_seconds"))
                     .isZero();
@@ -269,7 +270,7 @@ class BackupTest {
                     .contains("event=backup_failed why=\"")
                     .contains("is not a directory");
             Files.delete(vault());
-            ProcessCluster.await("it is backed up" + cluster.logs(), () -> isCopied());
+            Polling.await("it is backed up" + cluster.logs(), () -> isCopied());
         }
         assertThat(restored("later")).isEqualTo(history.lastEntry().getValue());
     }

@@ -3,15 +3,15 @@ package io.althing.acceptance.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,12 +54,11 @@ class S3BackupTest {
     }
 
     private static String run(List<String> arguments) throws IOException {
-        ProcessBuilder builder = ServerProgram.ofProperty().command(arguments);
-        builder.environment().putAll(credentials());
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        ProcessCluster.awaitEnd(process);
-        return output;
+        return ServerProgram.ofProperty()
+                .command(arguments)
+                .environment(credentials())
+                .run()
+                .output();
     }
 
     private static Map<String, String> credentials() {
@@ -82,7 +81,7 @@ class S3BackupTest {
     @Test
     void aClusterIsRestoredFromABucket() throws IOException {
         makeBucket();
-        try (ProcessCluster cluster = new ProcessCluster(
+        try (TestCluster cluster = TestCluster.ofProcesses(
                 Files.createDirectory(root.resolve("first")),
                 1,
                 "--backup-to",
@@ -93,7 +92,7 @@ class S3BackupTest {
                 "us-east-1",
                 "--backup-interval",
                 "200ms")) {
-            cluster.environment.putAll(credentials());
+            credentials().forEach(cluster::withEnvironment);
             cluster.startAll();
             ManagedChannel channel = Requests.connect(cluster.clientPort(0));
             for (int i = 0; i < WRITES; i++) {
@@ -105,11 +104,11 @@ class S3BackupTest {
             }
             channel.shutdownNow();
             long applied = cluster.metric(0, "etcd_server_proposals_applied_total");
-            ProcessCluster.await(
+            Polling.await(
                     "all entries are archived" + cluster.logs(),
                     () -> cluster.metric(0, "althing_backup_archived_index") >= applied);
             // The archived index rises as soon as a full copy begins.
-            ProcessCluster.await("a complete full copy", () -> cluster.metric(0, "althing_backup_fulls_total") > 0);
+            Polling.await("a complete full copy", () -> cluster.metric(0, "althing_backup_fulls_total") > 0);
             assertThat(Files.readString(cluster.log(0))).doesNotContain(SECRET);
         }
         assertThat(run(command(List.of("ctl", "backup", "verify"), from()))).contains("All hashes match.");
@@ -117,8 +116,8 @@ class S3BackupTest {
     }
 
     private long restoredCount() throws IOException {
-        try (ProcessCluster cluster = new ProcessCluster(Files.createDirectory(root.resolve("second")), 1)) {
-            cluster.token = "restored";
+        try (TestCluster cluster = TestCluster.ofProcesses(Files.createDirectory(root.resolve("second")), 1)) {
+            cluster.withToken("restored");
             List<String> flags = cluster.flags(0);
             List<String> place = new ArrayList<>();
             for (int at = 0; at < flags.size(); at += 2) {

@@ -1,12 +1,13 @@
 package io.althing.acceptance.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.acceptance.EtcdProcess;
 import io.althing.acceptance.Etcdctl;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.server.CtlRunner;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ForeignPrograms;
+import io.althing.testkit.process.ServerProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -37,7 +38,7 @@ class SnapshotTest {
     @BeforeEach
     void assumeEtcd() {
         Etcdctl.assumeInstalled();
-        assumeTrue(EtcdProcess.isOnPath("etcd"), "etcd is not installed (Debian package etcd-server): skipped");
+        ForeignPrograms.find("etcd");
     }
 
     private static String as(Etcdctl etcdctl, String... arguments) throws IOException {
@@ -126,7 +127,7 @@ class SnapshotTest {
         return lines;
     }
 
-    private static String[] restoreArguments(ProcessCluster cluster, int i, Path file) {
+    private static String[] restoreArguments(TestCluster cluster, int i, Path file) {
         List<String> arguments = new ArrayList<>(List.of("snapshot", "restore", file.toString()));
         List<String> flags = cluster.flags(i);
         for (int at = 0; at < flags.size(); at += 2) {
@@ -141,7 +142,7 @@ class SnapshotTest {
     void anEtcdSnapshotIsRestoredToAlthing() throws IOException {
         Path file = root.resolve("etcd.db");
         try (EtcdProcess process = EtcdProcess.start(Files.createDirectory(root.resolve("from")));
-                ProcessCluster cluster = new ProcessCluster(root, 2)) {
+                TestCluster cluster = TestCluster.ofProcesses(root, 2)) {
             Etcdctl etcd = new Etcdctl(List.of(process.endpoint()));
             String lease = fill(etcd);
             assertThat(as(etcd, "snapshot", "save", file.toString())).contains("Snapshot saved at");
@@ -182,16 +183,17 @@ class SnapshotTest {
     @Test
     void anAlthingSnapshotIsRestoredToEtcdAndToAlthing() throws IOException {
         Path file = root.resolve("althing.db");
-        try (ProcessCluster cluster = new ProcessCluster(root, 2, "--bcrypt-cost", "4").startAll()) {
+        try (TestCluster cluster =
+                TestCluster.ofProcesses(root, 2, "--bcrypt-cost", "4").startAll()) {
             Etcdctl etcdctl = new Etcdctl(cluster);
             String lease = fill(etcdctl);
-            Etcdctl one = new Etcdctl(List.of(cluster.endpoint(1)));
+            Etcdctl one = new Etcdctl(List.of(cluster.url(1)));
             assertThat(as(one, "snapshot", "save", file.toString())).contains("Snapshot saved at");
             assertThat(one.run("snapshot", "status", file.toString(), "-w", "json"))
                     .contains("\"revision\":19,")
-                    .isEqualToIgnoringNewLines(
-                            ProcessCluster.run("ctl", "snapshot", "status", file.toString(), "-w", "json")
-                                    .replace(",\"version\":\"3.6.0\"", ""));
+                    .isEqualToIgnoringNewLines(ServerProgram.ofProperty()
+                            .run(List.of("ctl", "snapshot", "status", file.toString(), "-w", "json"))
+                            .replace(",\"version\":\"3.6.0\"", ""));
             assertThat(one.run("snapshot", "save", root.resolve("x").toString()))
                     .contains("user name is empty");
             try (Stream<Path> left = Files.list(cluster.directory(1).resolve("temporary"))) {
@@ -216,12 +218,13 @@ class SnapshotTest {
     @Test
     void aSnapshotHasTheRevisionOfTheClusterAlsoWithoutEtcdKeys() throws IOException {
         Path file = root.resolve("locks.db");
-        try (ProcessCluster cluster = new ProcessCluster(root, 1, "--bcrypt-cost", "4").startAll()) {
+        try (TestCluster cluster =
+                TestCluster.ofProcesses(root, 1, "--bcrypt-cost", "4").startAll()) {
             // Taking and releasing a lock leaves no key.
-            CtlRunner.output("lock", "--endpoints", cluster.endpoint(0), "job", "--", "true");
+            CtlRunner.output("lock", "--endpoints", cluster.url(0), "job", "--", "true");
             long revision = cluster.metric(0, "etcd_debugging_mvcc_current_revision");
             assertThat(revision).isGreaterThan(1);
-            assertThat(CtlRunner.output("snapshot", "save", file.toString(), "--endpoints", cluster.endpoint(0)))
+            assertThat(CtlRunner.output("snapshot", "save", file.toString(), "--endpoints", cluster.url(0)))
                     .contains(": revision " + revision + ", ");
             assertThat(new Etcdctl(cluster).run("snapshot", "status", file.toString(), "-w", "json"))
                     .contains("\"revision\":" + revision + ",");
@@ -239,18 +242,27 @@ class SnapshotTest {
         }
     }
 
-    private void ctlRestoresWithNewRevisions(ProcessCluster saved) throws IOException {
+    private void ctlRestoresWithNewRevisions(TestCluster saved) throws IOException {
         Path file = root.resolve("own.db");
-        assertThat(ProcessCluster.run("ctl", "snapshot", "save", file.toString(), "--endpoints", saved.endpoint(0)))
+        assertThat(ServerProgram.ofProperty()
+                        .run(List.of("ctl", "snapshot", "save", file.toString(), "--endpoints", saved.url(0))))
                 .startsWith("althing: ")
                 .endsWith("etcdserver: user name is empty; log in with --user NAME\n");
-        assertThat(ProcessCluster.run(
-                        "ctl", "snapshot", "save", file.toString(), "--endpoints", saved.endpoint(0), ROOT[0], ROOT[1]))
+        assertThat(ServerProgram.ofProperty()
+                        .run(List.of(
+                                "ctl",
+                                "snapshot",
+                                "save",
+                                file.toString(),
+                                "--endpoints",
+                                saved.url(0),
+                                ROOT[0],
+                                ROOT[1])))
                 .startsWith("saved " + file + ": revision 19, ");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         Path elsewhere = Files.createDirectory(root.resolve("new"));
-        try (ProcessCluster cluster = new ProcessCluster(elsewhere, 1)) {
+        try (TestCluster cluster = TestCluster.ofProcesses(elsewhere, 1)) {
             assertThat(CtlRunner.output(restoreArguments(cluster, 0, file))).contains("revision 1000000019");
             cluster.startAll();
             Etcdctl etcdctl = new Etcdctl(cluster);

@@ -8,10 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
-import io.althing.acceptance.Cluster;
-import io.althing.acceptance.LocalCluster;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
+import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -25,14 +24,14 @@ class ConsoleAccessTest {
     private static final Pattern REFUSED_CALL = Pattern.compile("Failed to load resource: .* status of 40[0-3] .*");
 
     private ConsoleBrowser browser;
-    private Cluster cluster;
+    private TestCluster cluster;
     private GatewayClient gateway;
 
     @BeforeEach
     void start() throws IOException {
         browser = ConsoleBrowser.open();
-        cluster = new LocalCluster(1, "--bcrypt-cost=4");
-        gateway = new GatewayClient(cluster.endpoint(0));
+        cluster = TestCluster.start(1, "--bcrypt-cost=4");
+        gateway = new GatewayClient(cluster.url(0));
     }
 
     @AfterEach
@@ -45,7 +44,7 @@ class ConsoleAccessTest {
     }
 
     private Page open(String page) {
-        return browser.page(cluster.endpoint(0) + "/ui/#/" + page);
+        return browser.page(cluster.url(0) + "/ui/#/" + page);
     }
 
     /// Fills in the fields of a dialog and submits it.
@@ -156,7 +155,7 @@ class ConsoleAccessTest {
             assertThat(page.evaluate("() => JSON.stringify(localStorage)").toString())
                     .doesNotContain(token(page));
             Page next = page.context().newPage();
-            next.navigate(cluster.endpoint(0) + "/ui/");
+            next.navigate(cluster.url(0) + "/ui/");
             assertThat(next.getByLabel("Password")).isVisible();
         }
         assertNoOtherErrors();
@@ -203,7 +202,7 @@ class ConsoleAccessTest {
         gateway.post("/v3/auth/enable", Map.of());
         try (Page page = open("access");
                 Althing ann = Althing.connect(
-                        List.of(cluster.endpoint(0).toString()),
+                        List.of(cluster.url(0).toString()),
                         AlthingOptions.defaults().login("ann", "ann"))) {
             login(page, "root", "root");
             button(page, "Set a limit").click();

@@ -10,9 +10,8 @@ import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
-import io.althing.acceptance.Cluster;
-import io.althing.acceptance.LocalCluster;
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -27,15 +26,15 @@ class ConsoleAuditTest {
     private static final Pattern REFUSED_CALL = Pattern.compile("Failed to load resource: .* status of 40[0-3] .*");
 
     private ConsoleBrowser browser;
-    private Cluster cluster;
+    private TestCluster cluster;
     private GatewayClient gateway;
 
     @BeforeEach
     void start() throws IOException {
         browser = ConsoleBrowser.open();
         // An ordinary request then counts as slow.
-        cluster = new LocalCluster(1, "--bcrypt-cost=4", "--warning-unary-request-duration=1ms");
-        gateway = new GatewayClient(cluster.endpoint(0));
+        cluster = TestCluster.start(1, "--bcrypt-cost=4", "--warning-unary-request-duration=1ms");
+        gateway = new GatewayClient(cluster.url(0));
     }
 
     @AfterEach
@@ -48,7 +47,7 @@ class ConsoleAuditTest {
     }
 
     private Page open(String page) {
-        return browser.page(cluster.endpoint(0) + "/ui/#/" + page);
+        return browser.page(cluster.url(0) + "/ui/#/" + page);
     }
 
     private static void login(Page page, String name) {
@@ -61,7 +60,7 @@ class ConsoleAuditTest {
 
     /// Changes are not recorded until all members support the audit log.
     private void awaitAudit() {
-        ProcessCluster.await("changes are recorded", () -> {
+        Polling.await("changes are recorded", () -> {
             try {
                 gateway.post("/v3/auth/role/add", Map.of("name", "role" + System.nanoTime()));
                 return gateway.post("/althing/v1/audit/list", Map.of()).has("records");

@@ -8,7 +8,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.AriaRole;
-import java.io.File;
+import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +46,7 @@ final class ConsoleBrowser implements AutoCloseable {
 
     /// Skips the test without a browser, and names the package to install.
     static ConsoleBrowser open() {
-        Optional<Path> chromium = onPath("chromium", "chromium-browser", "google-chrome");
+        Optional<Path> chromium = ForeignPrograms.lookUp("chromium", "chromium-browser", "google-chrome");
         Assumptions.assumeTrue(
                 chromium.isPresent(), "no browser to test the console with: install the package chromium");
         if (shared == null) {
@@ -68,17 +68,7 @@ final class ConsoleBrowser implements AutoCloseable {
                         .setTimeout(60_000));
     }
 
-    private static Optional<Path> onPath(String... names) {
-        for (String name : names) {
-            for (String directory : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)) {
-                Path file = Path.of(directory, name);
-                if (Files.isExecutable(file)) {
-                    return Optional.of(file);
-                }
-            }
-        }
-        return Optional.empty();
-    }
+    
 
     /// Opens a tab in a new browser context.
     Page page(String address) {

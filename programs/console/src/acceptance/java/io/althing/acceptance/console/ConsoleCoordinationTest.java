@@ -10,9 +10,6 @@ import com.google.protobuf.ByteString;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
-import io.althing.acceptance.Cluster;
-import io.althing.acceptance.LocalCluster;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.api.v1.AcquireRequest;
 import io.althing.api.v1.AcquireResponse;
 import io.althing.api.v1.BeginTransactionRequest;
@@ -63,6 +60,8 @@ import io.althing.api.v1.TransactionsGrpc;
 import io.althing.api.v1.WriteZnodesRequest;
 import io.althing.api.v1.ZnodeOperation;
 import io.althing.api.v1.ZnodesGrpc;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
@@ -79,14 +78,14 @@ import org.junit.jupiter.api.Test;
 /// cluster of three members.
 class ConsoleCoordinationTest {
     private static ConsoleBrowser browser;
-    private static Cluster cluster;
+    private static TestCluster cluster;
     private static ManagedChannel channel;
     private static long requests;
 
     @BeforeAll
     static void start() throws IOException {
         browser = ConsoleBrowser.open();
-        cluster = new LocalCluster(3);
+        cluster = TestCluster.start(3);
         channel = NettyChannelBuilder.forAddress("127.0.0.1", cluster.clientPort(0))
                 .usePlaintext()
                 .build();
@@ -114,7 +113,7 @@ class ConsoleCoordinationTest {
     }
 
     private static Page open(int member, String page) {
-        return browser.page(cluster.endpoint(member) + "/ui/#/" + page);
+        return browser.page(cluster.url(member) + "/ui/#/" + page);
     }
 
     private static LocksGrpc.LocksBlockingStub locks() {
@@ -124,7 +123,7 @@ class ConsoleCoordinationTest {
     /// All features are available soon after the members have connected.
     private static long session(String label) {
         long[] session = {0};
-        ProcessCluster.await("sessions are served", () -> {
+        Polling.await("sessions are served", () -> {
             try {
                 session[0] = SessionsGrpc.newBlockingStub(channel)
                         .open(OpenSessionRequest.newBuilder()
@@ -158,7 +157,7 @@ class ConsoleCoordinationTest {
     private static ListenableFuture<AcquireResponse> queue(long session, ResourceKind kind, String name) {
         int waiting = look(kind, name);
         var future = LocksGrpc.newFutureStub(channel).acquire(acquire(session, kind, name, 0));
-        ProcessCluster.await("it is in the queue", () -> look(kind, name) > waiting);
+        Polling.await("it is in the queue", () -> look(kind, name) > waiting);
         return future;
     }
 
@@ -276,7 +275,7 @@ class ConsoleCoordinationTest {
                     .setCreate(
                             CreateZnode.newBuilder().setPath(path).setData(ByteString.copyFromUtf8("{\"size\": 3}"))));
         }
-        ProcessCluster.await("znodes are served", () -> {
+        Polling.await("znodes are served", () -> {
             try {
                 return ZnodesGrpc.newBlockingStub(channel)
                                 .write(request.build())
@@ -313,7 +312,7 @@ class ConsoleCoordinationTest {
                     .putLabels("zone", "a");
             var request =
                     RegisterInstanceRequest.newBuilder().setInstance(instance).build();
-            ProcessCluster.await("services are served", () -> {
+            Polling.await("services are served", () -> {
                 try {
                     return services.register(request).getRevision() > 0;
                 } catch (io.grpc.StatusRuntimeException _) {
@@ -377,7 +376,7 @@ class ConsoleCoordinationTest {
 
     @Test
     void aTopicShowsItsMessagesAndWhatItsGroupsHaveLeft() throws IOException {
-        ProcessCluster.await("topics are served", () -> {
+        Polling.await("topics are served", () -> {
             try {
                 return MessagingGrpc.newBlockingStub(channel)
                                 .saveGroup(SaveGroupRequest.newBuilder()
@@ -435,7 +434,7 @@ class ConsoleCoordinationTest {
                         .setFile(ConfigFile.newBuilder().setText(text)))
                 .build();
         long[] revision = {0};
-        ProcessCluster.await("configuration is served", () -> {
+        Polling.await("configuration is served", () -> {
             try {
                 revision[0] =
                         ConfigsGrpc.newBlockingStub(channel).publish(request).getRevision();
@@ -560,7 +559,7 @@ class ConsoleCoordinationTest {
                 .setRetry(RetryPolicy.newBuilder().setStuckAfter(1))
                 .addBranches(BranchSpec.newBuilder().setName("pay").setForward(call))
                 .build();
-        ProcessCluster.await("transactions are served", () -> {
+        Polling.await("transactions are served", () -> {
             try {
                 return TransactionsGrpc.newBlockingStub(channel).begin(begin).getRevision() > 0;
             } catch (io.grpc.StatusRuntimeException _) {
@@ -568,7 +567,7 @@ class ConsoleCoordinationTest {
             }
         });
         var get = GetTransactionRequest.newBuilder().setId("order-7").build();
-        ProcessCluster.await(
+        Polling.await(
                 "the call has failed",
                 () -> TransactionsGrpc.newBlockingStub(channel)
                         .get(get)

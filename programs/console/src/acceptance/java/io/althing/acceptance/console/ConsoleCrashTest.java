@@ -5,7 +5,7 @@ import static io.althing.acceptance.console.ConsoleBrowser.button;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,14 +21,14 @@ class ConsoleCrashTest {
     @Test
     void pagesShowAKilledLeaderAndContinueAfterItsRestart() throws Exception {
         try (ConsoleBrowser browser = ConsoleBrowser.open();
-                ProcessCluster cluster = new ProcessCluster(root, 3).startAll()) {
+                TestCluster cluster = TestCluster.ofProcesses(root, 3).startAll()) {
             int leader = cluster.leader();
-            String other = cluster.endpoint((leader + 1) % 3);
+            String other = cluster.url((leader + 1) % 3);
             try (GatewayClient gateway = new GatewayClient(other);
                     Page overview = browser.page(other + "/ui/#/cluster");
                     Page first = browser.page(other + "/ui/");
-                    Page keys = browser.page(cluster.endpoint(leader) + "/ui/#/keys?prefix=crash/");
-                    Page lab = browser.page(cluster.endpoint(leader) + "/ui/#/lab")) {
+                    Page keys = browser.page(cluster.url(leader) + "/ui/#/keys?prefix=crash/");
+                    Page lab = browser.page(cluster.url(leader) + "/ui/#/lab")) {
                 button(lab, "Pause").click();
                 button(keys, "Watch live").click();
                 assertThat(keys.locator("[data-test=watch]")).containsText("Waiting for changes");
@@ -49,7 +49,7 @@ class ConsoleCrashTest {
                 assertThat(first.locator(".members .silent")).containsText("m" + leader);
                 assertThat(first.locator("[data-check=answers]")).containsText("check its log and start it again");
 
-                cluster.start(leader);
+                cluster.restart(leader);
                 cluster.awaitServing(leader);
                 gateway.put("crash/after", "3");
                 assertThat(overview.locator(".happenings")).containsText("m" + leader + " responds again");

@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
-import io.althing.acceptance.Cluster;
-import io.althing.acceptance.LocalCluster;
+import io.althing.testkit.TestCluster;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,14 +33,14 @@ class ConsoleEnduranceTest {
     private static final double GROWTH_MAX_MIB = 1.0;
 
     private ConsoleBrowser browser;
-    private Cluster cluster;
+    private TestCluster cluster;
     private GatewayClient gateway;
 
     @BeforeEach
     void start() {
         browser = ConsoleBrowser.open();
-        cluster = new LocalCluster(1);
-        gateway = new GatewayClient(cluster.endpoint(0));
+        cluster = TestCluster.start(1);
+        gateway = new GatewayClient(cluster.url(0));
     }
 
     @AfterEach
@@ -69,7 +68,7 @@ class ConsoleEnduranceTest {
 
     private void assertNoLeak(List<String> pages) throws Exception {
         gateway.put("live/first", "0");
-        try (Page page = browser.page(cluster.endpoint(0) + "/ui/")) {
+        try (Page page = browser.page(cluster.url(0) + "/ui/")) {
             if (!IS_REAL) {
                 page.clock().install();
                 page.reload();

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.WebSocketRoute;
-import io.althing.acceptance.LocalCluster;
+import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +20,12 @@ import org.junit.jupiter.api.Test;
 /// The console's Raft lab in a real browser. A member runs the consensus core step by step.
 class ConsoleLabTest {
     private static ConsoleBrowser browser;
-    private static LocalCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
         browser = ConsoleBrowser.open();
-        cluster = new LocalCluster(1);
+        cluster = TestCluster.start(1);
     }
 
     @AfterAll
@@ -49,13 +49,13 @@ class ConsoleLabTest {
     }
 
     private static Page open() {
-        return browser.page(cluster.endpoint(0) + "/ui/#/lab");
+        return browser.page(cluster.url(0) + "/ui/#/lab");
     }
 
     @Test
     void twoModelsGetTheSameFaultFromTheKeyboardAtAPhonesWidth() {
         String address;
-        try (Page page = browser.page(cluster.endpoint(0) + "/ui/#/lab?scenario=quorum-overlap")) {
+        try (Page page = browser.page(cluster.url(0) + "/ui/#/lab?scenario=quorum-overlap")) {
             page.setViewportSize(375, 700);
             Locator verdicts = page.locator(".verdict");
             assertThat(verdicts).hasCount(2);
@@ -80,13 +80,13 @@ class ConsoleLabTest {
         }
         try (Page page = browser.page(address)) {
             assertThat(page.getByLabel("mistake: do not fence an old epoch")).isChecked();
-            page.navigate(cluster.endpoint(0) + "/ui/#/lab?scenario=redlock-pause");
+            page.navigate(cluster.url(0) + "/ui/#/lab?scenario=redlock-pause");
             assertThat(page.getByLabel("First model")).hasValue("redlock");
             page.locator(".scenario select").selectOption("zab-epoch");
             assertThat(page.getByLabel("First model")).hasValue("zab");
             page.goBack();
             assertThat(page.getByLabel("First model")).hasValue("redlock");
-            page.navigate(cluster.endpoint(0) + "/ui/#/lab?scenario=zab-epoch&models=zab&run=1_100.5");
+            page.navigate(cluster.url(0) + "/ui/#/lab?scenario=zab-epoch&models=zab&run=1_100.5");
             assertThat(page.locator(".failure")).containsText("1_100.5");
         }
     }
@@ -132,7 +132,7 @@ class ConsoleLabTest {
     void everyScenarioRunsToItsEnd() {
         List<String> received = new ArrayList<>();
         try (Page page = browser.page(
-                cluster.endpoint(0) + "/ui/#/lab",
+                cluster.url(0) + "/ui/#/lab",
                 fresh -> fresh.onWebSocket(socket -> socket.onFrameReceived(frame -> received.add(frame.text()))))) {
             for (String name : List.of(
                     "Split vote",
@@ -165,7 +165,7 @@ class ConsoleLabTest {
     void stepsAndActionsContinueFromTheCurrentTime() {
         List<String> said = new ArrayList<>();
         try (Page page = browser.page(
-                cluster.endpoint(0) + "/ui/#/lab",
+                cluster.url(0) + "/ui/#/lab",
                 fresh -> fresh.onWebSocket(socket -> socket.onFrameSent(frame -> said.add(frame.text()))))) {
             page.getByLabel("Speed").selectOption("2");
             assertThat(page.locator("svg.lab .leader[data-member='1']")).isVisible();
@@ -224,8 +224,8 @@ class ConsoleLabTest {
     @Test
     void lateMessagesOfAnEarlierScenarioAreIgnored() {
         Held held = new Held();
-        try (Page page = browser.page(
-                cluster.endpoint(0) + "/ui/#/lab", fresh -> fresh.routeWebSocket("**/ui/lab", held::between))) {
+        try (Page page =
+                browser.page(cluster.url(0) + "/ui/#/lab", fresh -> fresh.routeWebSocket("**/ui/lab", held::between))) {
             page.getByLabel("Speed").selectOption("2");
             assertThat(page.locator("svg.lab .leader[data-member='1']")).isVisible();
             held.isHolding = true;

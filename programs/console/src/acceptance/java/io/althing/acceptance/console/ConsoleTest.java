@@ -12,8 +12,8 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import com.microsoft.playwright.options.AriaRole;
-import io.althing.acceptance.LocalCluster;
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
@@ -30,14 +30,14 @@ class ConsoleTest {
     private static final double SOON_MILLIS = 2_000;
 
     private static ConsoleBrowser browser;
-    private static LocalCluster cluster;
+    private static TestCluster cluster;
     private static GatewayClient gateway;
 
     @BeforeAll
     static void start() throws IOException {
         browser = ConsoleBrowser.open();
-        cluster = new LocalCluster(3);
-        gateway = new GatewayClient(cluster.endpoint(0));
+        cluster = TestCluster.start(3);
+        gateway = new GatewayClient(cluster.url(0));
     }
 
     @AfterAll
@@ -62,12 +62,12 @@ class ConsoleTest {
     }
 
     private static Page open(int member, String page) {
-        return browser.page(cluster.endpoint(member) + "/ui/#/" + page);
+        return browser.page(cluster.url(member) + "/ui/#/" + page);
     }
 
     @Test
     void theDocumentationIsSearchedInBothLanguages() {
-        Page page = browser.page(cluster.endpoint(0) + "/ui/docs/");
+        Page page = browser.page(cluster.url(0) + "/ui/docs/");
         Locator results = page.locator("#results a");
         page.getByRole(AriaRole.SEARCHBOX).fill("althing_apply_stuck");
         results.filter(new Locator.FilterOptions().setHasText("Find a metric"))
@@ -111,7 +111,7 @@ class ConsoleTest {
     @Test
     void theFirstPageNeedsLittleTimeAndFewBytes() {
         CDPSession[] session = new CDPSession[1];
-        try (Page page = browser.page(cluster.endpoint(0) + "/ui/", fresh -> session[0] = countCpuTime(fresh))) {
+        try (Page page = browser.page(cluster.url(0) + "/ui/", fresh -> session[0] = countCpuTime(fresh))) {
             assertThat(page.locator(".tiles .members a")).hasCount(3);
             Number bytes = (Number) page.evaluate("() => performance.getEntriesByType('resource')"
                     + ".reduce((sum, each) => sum + each.encodedBodySize, 0)");
@@ -126,11 +126,11 @@ class ConsoleTest {
             gateway.putMany("traffic/", 500);
             Locator etcd = page.locator("[data-protocol=etcd]");
             assertThat(etcd.locator("[data-test=rate]")).not().hasText("0");
-            assertThat(etcd).containsText(cluster.endpoint(1));
+            assertThat(etcd).containsText(cluster.url(1));
             assertThat(page.locator("[data-protocol=nacos]")).containsText("--protocols nacos");
 
             etcd.getByRole(AriaRole.BUTTON).click();
-            assertThat(page.locator(".details")).containsText(cluster.endpoint(2));
+            assertThat(page.locator(".details")).containsText(cluster.url(2));
             assertThat(page.locator("[data-test=clients]")).containsText(Pattern.compile("127.0.0.1.*m0"));
         }
     }
@@ -195,7 +195,7 @@ class ConsoleTest {
 
     @Test
     void onAPhoneTheNavigationIsAMenuThatTheKeyboardCanUse() {
-        try (Page page = browser.page(cluster.endpoint(0) + "/ui/", fresh -> fresh.setViewportSize(390, 800))) {
+        try (Page page = browser.page(cluster.url(0) + "/ui/", fresh -> fresh.setViewportSize(390, 800))) {
             assertThat(page.locator("[data-protocol=etcd]")).isVisible();
             assertThat(page.locator("#side")).isHidden();
             assertThat(page.evaluate(
@@ -254,7 +254,7 @@ class ConsoleTest {
             assertThat(dialog).isHidden();
             assertThat(page.locator("[data-test=leader]")).hasText(next);
         }
-        ProcessCluster.await(next + " leads", () -> next.equals("m" + cluster.leader()));
+        Polling.await(next + " leads", () -> next.equals("m" + cluster.leader()));
     }
 
     @Test

@@ -9,8 +9,8 @@ import com.ctrip.framework.apollo.openapi.dto.OpenItemDTO;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.config.ConfigName;
-import io.althing.testkit.FreePorts;
-import io.althing.testkit.MemberProcesses;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class ApolloCrashTest {
     private static final int KILLED_AFTER = 5;
     private static final int LAST = 12;
 
-    private final List<Integer> ports = FreePorts.take(MEMBERS);
+    private TestCluster cluster;
 
     /// The numbers that each program saw.
     private final Map<String, ConcurrentLinkedQueue<Integer>> seen = new ConcurrentHashMap<>();
@@ -42,11 +42,9 @@ class ApolloCrashTest {
     /// The lines of programs that got an older number than they had.
     private final ConcurrentLinkedQueue<String> stepsBack = new ConcurrentLinkedQueue<>();
 
-    ApolloCrashTest() throws IOException {}
-
     private ApolloOpenApiClient scripts(int member) {
         return ApolloOpenApiClient.newBuilder()
-                .withPortalUrl("http://127.0.0.1:" + ports.get(member))
+                .withPortalUrl("http://127.0.0.1:" + cluster.protocolPort(member, "apollo"))
                 .withToken("none")
                 .withReadTimeout((int) LIMIT.toMillis())
                 .build();
@@ -78,22 +76,19 @@ class ApolloCrashTest {
     }
 
     private Process startPrograms(Path cache) throws IOException {
-        String addresses =
-                ports.stream().map(port -> "http://127.0.0.1:" + port).collect(Collectors.joining(","));
-        var command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                "-Dapp.id=programs",
-                "-Dapollo.config-service=" + addresses,
-                "-Dapollo.cache-dir=" + cache,
-                "-Dapollo.longPollingInitialDelayInMills=0",
-                "-cp",
-                System.getProperty("java.class.path"),
-                CrashProgram.class.getName());
-        var process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        String addresses = cluster.protocolAddresses("apollo").stream()
+                .map(address -> "http://" + address)
+                .collect(Collectors.joining(","));
+        Process process = ChildProgram.java(CrashProgram.class)
+                .jvmOptions(
+                        "-Xmx128m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dapp.id=programs",
+                        "-Dapollo.config-service=" + addresses,
+                        "-Dapollo.cache-dir=" + cache,
+                        "-Dapollo.longPollingInitialDelayInMills=0")
+                .inheritErrors()
+                .startPiped();
         Thread.ofVirtual()
                 .start(() -> process.inputReader().lines().forEach(line -> {
                     if (line.matches("program-\\d+ \\d+ \\d+")) {
@@ -116,10 +111,8 @@ class ApolloCrashTest {
     @Test
     void noReleaseIsLostAndNoOlderOneIsSeenWhenTheLeaderIsKilled(@TempDir Path folder, @TempDir Path cache)
             throws Exception {
-        try (var cluster = new MemberProcesses(
-                folder,
-                MEMBERS,
-                i -> List.of("--protocols=apollo", "--apollo-listen-urls=tcp://127.0.0.1:" + ports.get(i)))) {
+        cluster = TestCluster.ofProcesses(folder, MEMBERS).withProtocols("apollo");
+        try (var _ = cluster.startAll()) {
             var namespace = new OpenAppNamespaceDTO();
             namespace.setAppId(OWNER);
             namespace.setName(CrashProgram.NAMESPACE);
@@ -147,7 +140,7 @@ class ApolloCrashTest {
                 programs.destroyForcibly();
             }
             try (Althing althing =
-                    Althing.connect(List.of(cluster.endpoint(0), cluster.endpoint(1)), AlthingOptions.defaults())) {
+                    Althing.connect(List.of(cluster.url(0), cluster.url(1)), AlthingOptions.defaults())) {
                 var released =
                         althing
                                 .configAdmin()

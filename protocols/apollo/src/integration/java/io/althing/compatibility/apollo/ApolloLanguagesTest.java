@@ -1,6 +1,5 @@
 package io.althing.compatibility.apollo;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.client.Althing;
@@ -16,10 +15,10 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.DownloadedClient;
 import io.althing.testkit.process.ForeignPrograms;
-import io.althing.testkit.process.Polling;
-import io.althing.testkit.process.ServerProgram;
+import io.althing.testkit.process.RunningProgram;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -93,20 +91,20 @@ class ApolloLanguagesTest {
                 .filter(entry -> !entry.matches(".*/apollo-(client|core)-[^/]*"))
                 .map(entry -> Path.of(entry).toAbsolutePath().toString())
                 .collect(Collectors.joining(File.pathSeparator));
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        follows(ServerProgram.shortLived(
-                new ProcessBuilder(java, "-cp", old + File.pathSeparator + others, ListeningProgram.class.getName())));
+
+        follows(ChildProgram.jdk("java", "-cp", old + File.pathSeparator + others, ListeningProgram.class.getName())
+                .shortLived());
     }
 
     @Test
     void python() throws IOException {
-        follows(new ProcessBuilder(ForeignPrograms.pythonWith("pyapollo").toString(), copy("client.py")));
+        follows(ChildProgram.of(ForeignPrograms.pythonWith("pyapollo").toString(), copy("client.py")));
     }
 
     @Test
     void node() throws IOException {
         followsWithoutKey(
-                new ProcessBuilder(ForeignPrograms.nodeWith("ctrip-apollo").toString(), copy("client.js")));
+                ChildProgram.of(ForeignPrograms.nodeWith("ctrip-apollo").toString(), copy("client.js")));
     }
 
     @ParameterizedTest
@@ -125,12 +123,12 @@ class ApolloLanguagesTest {
         }
     }
 
-    private void followsWithoutKey(ProcessBuilder builder) throws IOException {
+    private void followsWithoutKey(ChildProgram client) throws IOException {
         String anonymous = User.ANONYMOUS_PREFIX + "apollo";
         write(new AuthChange.AddUser(anonymous, ""));
         write(new AuthChange.GrantRole(anonymous, "orders"));
         try {
-            follows(builder);
+            follows(client);
         } finally {
             write(new AuthChange.DeleteUser(anonymous));
         }
@@ -143,20 +141,14 @@ class ApolloLanguagesTest {
         return folder.resolve(name).toString();
     }
 
-    private void follows(ProcessBuilder builder) throws IOException {
-        Path output = folder.resolve("output.txt");
-        builder.command().addAll(List.of("http://127.0.0.1:" + cluster.protocolPort(0, "apollo"), KEY));
+    private void follows(ChildProgram client) throws IOException {
+        client.arguments("http://127.0.0.1:" + cluster.protocolPort(0, "apollo"), KEY);
         publish("timeout=1");
-        Process program = builder.directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            await(program, output, "timeout=1");
+        try (RunningProgram program =
+                client.in(folder).limit(Duration.ofSeconds(90)).start()) {
+            await(program, "timeout=1");
             publish("timeout=2");
-            await(program, output, "timeout=2");
-        } finally {
-            ServerProgram.awaitEnd(program.destroyForcibly());
+            await(program, "timeout=2");
         }
     }
 
@@ -168,11 +160,8 @@ class ApolloLanguagesTest {
                 .await();
     }
 
-    private static void await(Process program, Path output, String line) {
-        Polling.await("the program prints " + line, Duration.ofSeconds(90), () -> {
-            String printed = Assertions.contentOf(output.toFile(), UTF_8);
-            assertThat(program.isAlive()).as(printed).isTrue();
-            return printed.lines().anyMatch(line::equals);
-        });
+    private static void await(RunningProgram program, String line) throws IOException {
+        program.await("print " + line, () -> program.output().lines().anyMatch(line::equals));
+        assertThat(program.process().isAlive()).as(program.output()).isTrue();
     }
 }

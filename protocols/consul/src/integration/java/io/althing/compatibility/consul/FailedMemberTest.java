@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import io.althing.node.ClusterHealth;
 import io.althing.store.command.Command;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -243,13 +243,9 @@ class FailedMemberTest {
         String consul = ForeignPrograms.find("consul").toString();
         stopVictim();
 
-        Process members = new ProcessBuilder(
-                        consul, "members", "-http-addr=127.0.0.1:" + cluster.protocolPort(SURVIVOR, "consul"))
-                .redirectErrorStream(true)
-                .start();
-
-        assertThat(new String(members.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .containsPattern(victim + " +\\S+ +failed");
+        ChildProgram members =
+                ChildProgram.of(consul, "members", "-http-addr=127.0.0.1:" + cluster.protocolPort(SURVIVOR, "consul"));
+        assertThat(members.run().output()).containsPattern(victim + " +\\S+ +failed");
     }
 
     @Test

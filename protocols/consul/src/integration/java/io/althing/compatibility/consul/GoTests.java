@@ -1,5 +1,7 @@
 package io.althing.compatibility.consul;
 
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,14 +41,16 @@ final class GoTests {
             environment.put("GOPROXY", "off");
         }
         GoTests tests = new GoTests(folder);
-        ProgramRun build;
+        RunningProgram build;
         try {
-            build = ProgramRun.start(
-                    folder, environment, List.of("go", "test", "-c", "-o", tests.program.toString(), name));
+            build = ChildProgram.of(List.of("go", "test", "-c", "-o", tests.program.toString(), name))
+                    .in(folder)
+                    .environment(environment)
+                    .start();
         } catch (IOException e) {
             return new Compiled(tests, e.getMessage());
         }
-        return new Compiled(tests, build.end(BUILD_LIMIT) == 0 ? "" : build.output());
+        return new Compiled(tests, build.killAfter(BUILD_LIMIT).exitCode() == 0 ? "" : build.output());
     }
 
     /// @param problem why the tests cannot run, or empty
@@ -87,8 +91,11 @@ final class GoTests {
     private String output(List<String> flags, Map<String, String> environment, Duration limit) throws IOException {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(flags);
-        ProgramRun run = ProgramRun.start(folder, environment, command);
-        run.end(limit);
-        return run.output();
+        return ChildProgram.of(command)
+                .in(folder)
+                .environment(environment)
+                .start()
+                .killAfter(limit)
+                .output();
     }
 }

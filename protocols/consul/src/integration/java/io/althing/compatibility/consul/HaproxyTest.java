@@ -4,8 +4,10 @@ import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.agent.model.NewService;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -14,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,12 +65,13 @@ class HaproxyTest {
                 consul.agentServiceRegister(service);
             }
             Files.writeString(folder.resolve("haproxy.cfg"), CONFIGURATION.formatted(ports.toArray()));
-            ProgramRun run =
-                    ProgramRun.start(folder, Map.of(), List.of(haproxy.toString(), "-db", "-f", "haproxy.cfg"));
+            RunningProgram run = ChildProgram.of(List.of(haproxy.toString(), "-db", "-f", "haproxy.cfg"))
+                    .in(folder)
+                    .start();
             try {
                 Polling.await("HAProxy has all instances", LIMIT, () -> servers(ports.getFirst()) == INSTANCES);
             } finally {
-                run.end(Duration.ZERO);
+                run.close();
             }
         }
     }

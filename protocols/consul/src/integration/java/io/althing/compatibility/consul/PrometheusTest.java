@@ -6,10 +6,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.agent.model.NewService;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +39,10 @@ class PrometheusTest {
             int port = cluster.protocolPort(0, "consul");
             ConsulClient consul = new ConsulClient("127.0.0.1", port);
             register(consul, 9100);
-            ProgramRun discovery = ProgramRun.start(
-                    folder, Map.of(), List.of(folder.resolve("sd").toString(), "127.0.0.1:" + port, "shop"));
+            RunningProgram discovery = ChildProgram.of(
+                            List.of(folder.resolve("sd").toString(), "127.0.0.1:" + port, "shop"))
+                    .in(folder)
+                    .start();
             try {
                 await(discovery, "targets: 127.0.0.1:9100\n");
                 register(consul, 9101);
@@ -49,7 +52,7 @@ class PrometheusTest {
             } finally {
                 discovery.process().destroyForcibly();
             }
-            assertThat(discovery.end(LIMIT)).isNotZero();
+            assertThat(discovery.killAfter(LIMIT).exitCode()).isNotZero();
         }
     }
 
@@ -61,8 +64,11 @@ class PrometheusTest {
         Files.writeString(folder.resolve("go.mod"), "module discovery\n\ngo 1.25\n\nrequire " + MODULE + "\n");
         Map<String, String> offline = Map.of("GOFLAGS", "-mod=mod", "GONOSUMDB", "*", "GOPROXY", "off");
         try {
-            ProgramRun build = ProgramRun.start(folder, offline, List.of("go", "build", "-o", "sd", "."));
-            return build.end(BUILD_LIMIT) == 0 ? "" : build.output();
+            RunningProgram build = ChildProgram.of(List.of("go", "build", "-o", "sd", "."))
+                    .in(folder)
+                    .environment(offline)
+                    .start();
+            return build.killAfter(BUILD_LIMIT).exitCode() == 0 ? "" : build.output();
         } catch (IOException e) {
             return e.toString();
         }
@@ -76,13 +82,9 @@ class PrometheusTest {
         consul.agentServiceRegister(service);
     }
 
-    private static void await(ProgramRun discovery, String targets) {
+    private static void await(RunningProgram discovery, String targets) {
         Polling.await(targets.strip(), LIMIT, () -> {
-            try {
-                return discovery.output().contains(targets);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            return discovery.output().contains(targets);
         });
     }
 }

@@ -7,6 +7,7 @@ import com.google.gson.JsonPrimitive;
 import io.althing.client.Althing;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.ForeignServer;
 import io.althing.testkit.process.Polling;
@@ -117,12 +118,15 @@ record SecuredServer(int http, int dns, AutoCloseable owner) implements AutoClos
 
     /// Runs Consul's command line against this server, and returns its output.
     String command(Path folder, String... arguments) throws IOException {
-        var run = ProgramRun.start(
-                folder,
-                Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + http, "CONSUL_HTTP_TOKEN", MANAGEMENT),
-                Stream.concat(Stream.of(ForeignPrograms.find("consul").toString()), Stream.of(arguments))
-                        .toList());
-        assertThat(run.end(Duration.ofSeconds(60))).as(run.output()).isZero();
+        var run = ChildProgram.of(
+                        Stream.concat(Stream.of(ForeignPrograms.find("consul").toString()), Stream.of(arguments))
+                                .toList())
+                .in(folder)
+                .environment(Map.of("CONSUL_HTTP_ADDR", "127.0.0.1:" + http, "CONSUL_HTTP_TOKEN", MANAGEMENT))
+                .start();
+        assertThat(run.killAfter(Duration.ofSeconds(60)).exitCode())
+                .as(run.output())
+                .isZero();
         return run.output();
     }
 

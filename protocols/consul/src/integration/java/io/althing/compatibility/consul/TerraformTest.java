@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.ecwid.consul.v1.ConsulClient;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,11 +51,11 @@ class TerraformTest {
             Files.writeString(folder.resolve("main.tf"), CONFIGURATION.formatted(port));
             assertThat(run("init")).contains("Successfully configured the backend");
 
-            ProgramRun apply = terraform("apply", "-auto-approve");
+            RunningProgram apply = terraform("apply", "-auto-approve");
             Polling.await("apply has the lock", LIMIT, () -> Files.exists(folder.resolve("started")));
             assertThat(run("plan", "-lock-timeout=0s")).contains("Error acquiring the state lock");
             Files.createFile(folder.resolve("continue"));
-            assertThat(apply.end(LIMIT)).as(apply.output()).isZero();
+            assertThat(apply.killAfter(LIMIT).exitCode()).as(apply.output()).isZero();
 
             assertThat(run("plan", "-lock-timeout=0s")).contains("No changes");
             ConsulClient consul = new ConsulClient("127.0.0.1", port);
@@ -64,22 +66,25 @@ class TerraformTest {
 
     private boolean isInstalled() {
         try {
-            return terraform("version").end(LIMIT) == 0;
+            return terraform("version").killAfter(LIMIT).exitCode() == 0;
         } catch (IOException _) {
             return false;
         }
     }
 
     private String run(String... arguments) throws IOException {
-        ProgramRun run = terraform(arguments);
-        run.end(LIMIT);
+        RunningProgram run = terraform(arguments);
+        run.killAfter(LIMIT);
         return run.output();
     }
 
-    private ProgramRun terraform(String... arguments) throws IOException {
+    private RunningProgram terraform(String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of("terraform"));
         command.addAll(List.of(arguments));
         command.add("-no-color");
-        return ProgramRun.start(folder, Map.of("CHECKPOINT_DISABLE", "1"), command);
+        return ChildProgram.of(command)
+                .in(folder)
+                .environment(Map.of("CHECKPOINT_DISABLE", "1"))
+                .start();
     }
 }

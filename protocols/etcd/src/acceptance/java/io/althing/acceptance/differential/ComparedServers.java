@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import io.althing.acceptance.Cluster;
 import io.althing.acceptance.EtcdProcess;
-import io.althing.acceptance.LocalCluster;
+import io.althing.testkit.TestCluster;
 import io.etcd.jetcd.api.AlarmResponse;
 import io.etcd.jetcd.api.AuthDisableResponse;
 import io.etcd.jetcd.api.AuthEnableResponse;
@@ -58,7 +57,7 @@ final class ComparedServers implements AutoCloseable {
     private final Map<String, int[]> tally = new TreeMap<>();
 
     private final EtcdProcess etcdProcess;
-    private final Cluster cluster;
+    private final TestCluster cluster;
     private final ReferenceEtcd referenceEtcd;
     private final ComparedServer etcd;
     private final ComparedServer althing;
@@ -69,7 +68,7 @@ final class ComparedServers implements AutoCloseable {
         this.referenceEtcd = referenceEtcd;
         etcdProcess = referenceEtcd.start(root);
         try {
-            cluster = new LocalCluster(1, "--bcrypt-cost", "4", "--strict-reconfig-check=true");
+            cluster = TestCluster.start(1, "--bcrypt-cost", "4", "--strict-reconfig-check=true");
         } catch (AssertionError e) {
             etcdProcess.close();
             throw e;

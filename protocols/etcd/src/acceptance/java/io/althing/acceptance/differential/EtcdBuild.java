@@ -1,10 +1,9 @@
 package io.althing.acceptance.differential;
 
 import static org.junit.jupiter.api.Assumptions.abort;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.althing.acceptance.EtcdProcess;
 import io.althing.bench.system.GoBuild;
+import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -25,7 +24,7 @@ final class EtcdBuild {
 
     /// Returns the program; skips the test if it cannot be built.
     static synchronized Path program() throws IOException {
-        assumeTrue(EtcdProcess.isOnPath("go"), "no Go toolchain on the path, so no etcd 3.6 to compare with: skipped");
+        ForeignPrograms.find("go");
         if (!failure.isEmpty()) {
             return abort(failure);
         }

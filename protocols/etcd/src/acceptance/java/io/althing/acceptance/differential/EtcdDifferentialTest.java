@@ -3,7 +3,7 @@ package io.althing.acceptance.differential;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
@@ -43,7 +43,7 @@ class EtcdDifferentialTest {
                 requests.setRevision(comparedServers.revision());
             }
             long last = comparedServers.revision();
-            ProcessCluster.await("all events", () -> hasReceived(etcdEvents, last) && hasReceived(althingEvents, last));
+            Polling.await("all events", () -> hasReceived(etcdEvents, last) && hasReceived(althingEvents, last));
             assertThat(List.copyOf(althingEvents)).isEqualTo(List.copyOf(etcdEvents));
             assertThat(last).as("changes").isGreaterThan(ComparedServers.OPERATIONS / 10);
         }

@@ -1,8 +1,7 @@
 package io.althing.acceptance.differential;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import io.althing.acceptance.EtcdProcess;
+import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -12,7 +11,7 @@ enum ReferenceEtcd {
     INSTALLED {
         @Override
         EtcdProcess start(Path root) throws IOException {
-            assumeTrue(EtcdProcess.isOnPath("etcd"), "etcd is not installed (Debian package etcd-server): skipped");
+            ForeignPrograms.find("etcd");
             return EtcdProcess.start(root);
         }
     },

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnknownFieldSet.Field;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.WatchCancelRequest;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchProgressRequest;
@@ -74,7 +74,7 @@ final class WatchComparison implements AutoCloseable {
 
     private void awaitOne(String what, BooleanSupplier condition, WatchTranscript received) {
         try {
-            ProcessCluster.await(what, condition);
+            Polling.await(what, condition);
         } catch (AssertionError e) {
             throw new AssertionError(where + ", waiting for " + what + ": received only " + received.all(), e);
         }

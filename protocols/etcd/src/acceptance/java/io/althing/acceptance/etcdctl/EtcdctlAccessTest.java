@@ -2,10 +2,10 @@ package io.althing.acceptance.etcdctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.Cluster;
 import io.althing.acceptance.Etcdctl;
-import io.althing.acceptance.LocalCluster;
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.MemberPages;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ class EtcdctlAccessTest {
 
     @Test
     void rolesLimitUsers() throws IOException {
-        try (Cluster cluster = new LocalCluster(1, "--bcrypt-cost", "4")) {
+        try (TestCluster cluster = TestCluster.start(1, "--bcrypt-cost", "4")) {
             Etcdctl etcdctl = new Etcdctl(cluster);
             addUsers(etcdctl);
             assertThat(etcdctl.run("get", "a/x")).endsWith("Error: etcdserver: user name is empty\n");
@@ -59,7 +59,7 @@ class EtcdctlAccessTest {
 
     @Test
     void afterAFullQuotaDeletingAndDisarmingAllowsWrites() throws IOException {
-        try (Cluster cluster = new LocalCluster(3, "--quota-backend-bytes=40000")) {
+        try (TestCluster cluster = TestCluster.start(3, "--quota-backend-bytes=40000")) {
             Etcdctl etcdctl = new Etcdctl(cluster);
             String big = "x".repeat(15_000);
             assertThat(etcdctl.run("put", "a", big)).isEqualTo("OK\n");
@@ -80,14 +80,14 @@ class EtcdctlAccessTest {
 
     @Test
     void locksElectionsAndLeadershipAreTransferred() throws IOException {
-        try (Cluster cluster = new LocalCluster(3)) {
+        try (TestCluster cluster = TestCluster.start(3)) {
             Etcdctl etcdctl = new Etcdctl(cluster);
             assertThat(etcdctl.run("lock", "l", "echo", "held")).isEqualTo("held\n");
             // A hash is local. The health check is a linearizable read, so the member has caught up.
-            for (String endpoint : cluster.endpoints()) {
-                ProcessCluster.await(
+            for (String endpoint : cluster.urls()) {
+                Polling.await(
                         endpoint + " has caught up",
-                        () -> ProcessCluster.page(endpoint, "/health").contains("\"true\""));
+                        () -> MemberPages.page(endpoint, "/health").contains("\"true\""));
             }
             String[] hashes = etcdctl.run("endpoint", "hashkv").split("\n", -1);
             assertThat(hashes).hasSize(4);

@@ -2,9 +2,8 @@ package io.althing.acceptance.etcdctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.Cluster;
 import io.althing.acceptance.Etcdctl;
-import io.althing.acceptance.LocalCluster;
+import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,13 +23,13 @@ class EtcdctlCommandsTest {
     @TempDir
     static Path root;
 
-    private static Cluster cluster;
+    private static TestCluster cluster;
     private static Etcdctl etcdctl;
 
     @BeforeAll
     static void start() throws IOException {
         Etcdctl.assumeInstalled();
-        cluster = new LocalCluster(1, "--bcrypt-cost", "4");
+        cluster = TestCluster.start(1, "--bcrypt-cost", "4");
         etcdctl = new Etcdctl(cluster);
     }
 
@@ -121,7 +120,7 @@ class EtcdctlCommandsTest {
     void queriesAllMembersAndDefragments() throws IOException {
         etcdctl.run("put", "c", "1");
         etcdctl.run("put", "c", "2");
-        String url = cluster.endpoint(0);
+        String url = cluster.url(0);
         assertThat(etcdctl.run("endpoint", "health", "--cluster")).startsWith(url + " is healthy: ");
         assertThat(etcdctl.run("endpoint", "status", "--cluster")).startsWith(url + ", ");
         assertThat(etcdctl.run("endpoint", "hashkv", "--cluster")).matches(url + ", \\d+\n");

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import io.althing.acceptance.Etcdctl;
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.CampaignRequest;
 import io.etcd.jetcd.api.CampaignResponse;
 import io.etcd.jetcd.api.ElectionGrpc;
@@ -46,14 +47,14 @@ class EtcdctlLocksTest {
     @TempDir
     static Path root;
 
-    private static ProcessCluster cluster;
+    private static TestCluster cluster;
     private static Etcdctl etcdctl;
     private static final List<ManagedChannel> channels = new ArrayList<>();
 
     @BeforeAll
     static void start() throws IOException {
         Etcdctl.assumeInstalled();
-        cluster = new ProcessCluster(root, 3).startAll();
+        cluster = TestCluster.ofProcesses(root, 3).startAll();
         etcdctl = new Etcdctl(cluster);
         for (int i = 0; i < 3; i++) {
             channels.add(NettyChannelBuilder.forAddress("127.0.0.1", cluster.clientPort(i))
@@ -108,7 +109,7 @@ class EtcdctlLocksTest {
                 .setRangeEnd(bytes(name + "0"))
                 .setCountOnly(true)
                 .build();
-        ProcessCluster.await(
+        Polling.await(
                 places + " in the queue",
                 () -> KVGrpc.newBlockingStub(channels.get(member)).range(count).getCount() == places);
     }
@@ -194,7 +195,7 @@ class EtcdctlLocksTest {
     /// etcdctl gives up if its member stops before the response with its key has arrived, even if
     /// the key exists. After that response it watches.
     private void awaitWatchStream() {
-        ProcessCluster.await(
+        Polling.await(
                 "etcdctl watches",
                 () -> IntStream.range(0, 3)
                                 .mapToLong(i -> cluster.metric(i, "etcd_debugging_mvcc_watch_stream_total"))

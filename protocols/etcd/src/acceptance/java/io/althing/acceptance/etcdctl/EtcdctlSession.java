@@ -1,6 +1,7 @@
 package io.althing.acceptance.etcdctl;
 
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,7 @@ final class EtcdctlSession implements AutoCloseable {
     /// Waits until the whole output matches.
     String await(String pattern) {
         try {
-            ProcessCluster.await("output like " + pattern, () -> output().matches("(?s)" + pattern));
+            Polling.await("output like " + pattern, () -> output().matches("(?s)" + pattern));
         } catch (AssertionError e) {
             throw new AssertionError(e.getMessage() + ", but: " + output(), e);
         }
@@ -60,13 +61,13 @@ final class EtcdctlSession implements AutoCloseable {
     /// SIGTERM, after which etcdctl releases its locks; returns the exit code.
     int end() {
         process.destroy();
-        return ProcessCluster.awaitEnd(process);
+        return ChildProgram.awaitExit(process);
     }
 
     @Override
     public void close() {
         process.destroyForcibly();
-        ProcessCluster.awaitEnd(process);
+        ChildProgram.awaitExit(process);
         try {
             reader.join();
         } catch (InterruptedException e) {

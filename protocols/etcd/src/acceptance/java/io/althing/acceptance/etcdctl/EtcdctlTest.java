@@ -2,10 +2,9 @@ package io.althing.acceptance.etcdctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.Cluster;
 import io.althing.acceptance.Etcdctl;
-import io.althing.acceptance.LocalCluster;
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -14,12 +13,12 @@ import org.junit.jupiter.api.Test;
 
 /// etcd's command line with three members: its output must be the same as with etcd.
 class EtcdctlTest {
-    private static Cluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
         Etcdctl.assumeInstalled();
-        cluster = new LocalCluster(3);
+        cluster = TestCluster.start(3);
     }
 
     @AfterAll
@@ -51,7 +50,7 @@ class EtcdctlTest {
         assertThat(etcdctl("get", "--prefix", "--keys-only", "kv/")).isEqualTo("kv/a\n\nkv/b\n\nkv/c\n\n");
         assertThat(etcdctl("get", "kv/a", "kv/c", "--print-value-only")).isEqualTo("1\n2\n");
         // The linearizable read lets this member catch up for the serializable one.
-        Etcdctl one = new Etcdctl(List.of(cluster.endpoint(0)));
+        Etcdctl one = new Etcdctl(List.of(cluster.url(0)));
         assertThat(one.run("get", "--prefix", "kv/", "--order=DESCEND", "--limit=1"))
                 .isEqualTo("kv/c\n3\n");
         assertThat(one.run("get", "--prefix", "kv/", "--consistency=s", "--sort-by=MODIFY"))
@@ -94,7 +93,7 @@ class EtcdctlTest {
         etcdctl("del", "watch/a");
         String expected = "PUT\nwatch/a\n1\nPUT\nwatch/a\n1\nwatch/a\n2\nDELETE\nwatch/a\n2\nwatch/a\n\n";
         try {
-            ProcessCluster.await("all three events", () -> {
+            Polling.await("all three events", () -> {
                 synchronized (seen) {
                     return seen.toString().replace("\n\n", "\n").equals(expected.replace("\n\n", "\n"));
                 }

@@ -2,12 +2,11 @@ package io.althing.acceptance.etcdctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.Cluster;
 import io.althing.acceptance.Etcdctl;
-import io.althing.acceptance.LocalCluster;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,12 +35,12 @@ class MembershipTest {
     Path root;
 
     /// A cluster of one member. Each test removes the members that it adds.
-    private static ProcessCluster single;
+    private static TestCluster single;
 
     @BeforeAll
     static void start() throws IOException {
         Etcdctl.assumeInstalled();
-        single = new ProcessCluster(singleRoot, 1, AT_ONCE).startAll();
+        single = TestCluster.ofProcesses(singleRoot, 1, AT_ONCE).startAll();
     }
 
     @AfterAll
@@ -53,13 +52,13 @@ class MembershipTest {
 
     /// An additional member that its cluster does not know yet.
     private static final class AdditionalMember implements AutoCloseable {
-        final ProcessCluster itself;
-        final ProcessCluster cluster;
+        final TestCluster itself;
+        final TestCluster cluster;
         private final String name;
         private Process process;
 
-        AdditionalMember(Path root, String name, ProcessCluster cluster) throws IOException {
-            this.itself = new ProcessCluster(Files.createDirectories(root.resolve(name)), 1);
+        AdditionalMember(Path root, String name, TestCluster cluster) throws IOException {
+            this.itself = TestCluster.ofProcesses(Files.createDirectories(root.resolve(name)), 1);
             this.cluster = cluster;
             this.name = name;
         }
@@ -78,12 +77,12 @@ class MembershipTest {
         }
 
         void start() throws IOException {
-            process = ProcessCluster.launch(itself.log(0), flags());
+            process = TestCluster.launch(itself.log(0), flags());
         }
 
         void kill() {
             process.destroyForcibly();
-            ProcessCluster.awaitEnd(process);
+            ChildProgram.awaitExit(process);
         }
 
         String log() throws IOException {
@@ -119,7 +118,7 @@ class MembershipTest {
 
     @Test
     void aNewMemberWithAUsedAddressCausesAWarning() throws IOException {
-        try (Cluster others = new LocalCluster(1)) {
+        try (TestCluster others = TestCluster.start(1)) {
             Etcdctl etcdctl = new Etcdctl(single);
             String theirs = idIn(new Etcdctl(others).run("member", "list"), "started, m0, ([^,]+),");
             String itself = "http://localhost:" + single.peerPort(0);
@@ -127,7 +126,7 @@ class MembershipTest {
                 String id = learnerAt(etcdctl, "--peer-urls=" + url);
                 assertThat(etcdctl.run("member", "remove", id)).contains("removed from cluster");
             }
-            ProcessCluster.await("warnings", () -> {
+            Polling.await("warnings", () -> {
                 try {
                     String log = Files.readString(single.log(0));
                     return log.contains("event=address_unreachable")
@@ -145,7 +144,7 @@ class MembershipTest {
     void noLearnerIsAddedWhileOneOfThreeIsDown() throws IOException {
         try (TestCluster cluster = TestCluster.start(3, "--strict-reconfig-check=true")) {
             cluster.stop(2);
-            Etcdctl etcdctl = new Etcdctl(List.of(cluster.endpoint(0).toString()));
+            Etcdctl etcdctl = new Etcdctl(List.of(cluster.url(0)));
             assertThat(etcdctl.run("member", "add", "m3", "--learner", "--peer-urls=http://127.0.0.1:9"))
                     .contains("etcdserver: unhealthy cluster");
         }
@@ -153,7 +152,7 @@ class MembershipTest {
 
     /// The list is local to the member that responds, which may not have applied a change yet.
     private static void awaitList(Etcdctl etcdctl, String what, Predicate<String> condition) {
-        ProcessCluster.await(what, () -> {
+        Polling.await(what, () -> {
             try {
                 return condition.test(etcdctl.run("member", "list"));
             } catch (IOException e) {
@@ -162,7 +161,7 @@ class MembershipTest {
         });
     }
 
-    private static void awaitVoter(ProcessCluster cluster, Etcdctl etcdctl, String name) {
+    private static void awaitVoter(TestCluster cluster, Etcdctl etcdctl, String name) {
         awaitList(
                 etcdctl,
                 name + " votes",
@@ -172,7 +171,7 @@ class MembershipTest {
 
     @Test
     void aMemberJoinsVotesRestartsMovesAndIsRemovedAndThenTheLeader() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(root, 3, AT_ONCE).startAll();
+        try (TestCluster cluster = TestCluster.ofProcesses(root, 3, AT_ONCE).startAll();
                 AdditionalMember fourth = new AdditionalMember(root, "m3", cluster)) {
             Etcdctl etcdctl = new Etcdctl(cluster);
             etcdctl.run("put", "a", "before");
@@ -188,7 +187,7 @@ class MembershipTest {
             fourth.start();
             awaitVoter(cluster, etcdctl, "m3");
             // It is listed as a voter while it is still a learner, which refuses requests.
-            ProcessCluster.await("m3 has applied its promotion", () -> !fourth.isLearner());
+            Polling.await("m3 has applied its promotion", () -> !fourth.isLearner());
             Etcdctl atFourth = new Etcdctl(fourth.itself);
             assertThat(atFourth.run("get", "a")).isEqualTo("a\nbefore\n");
             assertThat(atFourth.run("put", "b", "at the new one")).isEqualTo("OK\n");
@@ -202,26 +201,25 @@ class MembershipTest {
             assertThat(etcdctl.run("member", "update", id, "--peer-urls=" + fourth.peerUrl()))
                     .contains(padded(id) + " updated in cluster");
             assertThat(etcdctl.run("member", "remove", id)).contains(padded(id) + " removed from cluster");
-            assertThat(ProcessCluster.awaitEnd(fourth.process)).isEqualTo(REFUSED);
+            assertThat(ChildProgram.awaitExit(fourth.process)).isEqualTo(REFUSED);
             assertThat(fourth.log()).contains("was removed from the cluster and stops");
             awaitList(etcdctl, "three members", list -> list.lines().count() == 3);
             assertThat(etcdctl.run("put", "c", "after")).isEqualTo("OK\n");
 
             // It stays removed.
             fourth.start();
-            assertThat(ProcessCluster.awaitEnd(fourth.process)).isEqualTo(REFUSED);
+            assertThat(ChildProgram.awaitExit(fourth.process)).isEqualTo(REFUSED);
             cluster.awaitEqualStates();
 
             assertOthersContinueWithoutTheLeader(cluster, etcdctl);
         }
     }
 
-    private static void assertOthersContinueWithoutTheLeader(ProcessCluster cluster, Etcdctl etcdctl)
-            throws IOException {
+    private static void assertOthersContinueWithoutTheLeader(TestCluster cluster, Etcdctl etcdctl) throws IOException {
         int leader = cluster.leader();
         String id = idIn(etcdctl.run("member", "list"), "([0-9a-f]+), started, m" + leader + ",");
         assertThat(etcdctl.run("member", "remove", id)).contains("removed from cluster");
-        assertThat(ProcessCluster.awaitEnd(cluster.process(leader))).isEqualTo(REFUSED);
+        assertThat(ChildProgram.awaitExit(cluster.process(leader))).isEqualTo(REFUSED);
         assertThat(etcdctl.run("put", "a", "1")).isEqualTo("OK\n");
         awaitList(etcdctl, "two members", list -> list.lines().count() == 2);
         assertThat(etcdctl.run("member", "remove", id)).contains("etcdserver: member not found");
@@ -240,10 +238,9 @@ class MembershipTest {
             assertThat(etcdctl.run("member", "add", "m2", "--learner", "--peer-urls=http://127.0.0.1:9"))
                     .contains("too many learner members in cluster");
             second.start();
-            ProcessCluster.await(
-                    "m1 is known", () -> second.itself.get(0, "/metrics").contains("etcd_server_has_leader 1"));
+            Polling.await("m1 is known", () -> second.itself.page(0, "/metrics").contains("etcd_server_has_leader 1"));
             Etcdctl atSecond = new Etcdctl(second.itself);
-            ProcessCluster.await("m1 has the data", () -> {
+            Polling.await("m1 has the data", () -> {
                 try {
                     return atSecond.run("get", "a", "--consistency=s").equals("a\n1\n");
                 } catch (IOException e) {
@@ -254,7 +251,7 @@ class MembershipTest {
             assertThat(atSecond.run("put", "a", "2")).contains("rpc not supported for learner");
 
             assertThat(etcdctl.run("member", "promote", id)).contains(padded(id) + " promoted in cluster");
-            ProcessCluster.await("m1 has applied its promotion", () -> !second.isLearner());
+            Polling.await("m1 has applied its promotion", () -> !second.isLearner());
 
             assertThat(atSecond.run("put", "a", "2")).isEqualTo("OK\n");
             assertThat(etcdctl.run("member", "promote", id)).contains("can only promote a learner member");
@@ -267,7 +264,7 @@ class MembershipTest {
         try (AdditionalMember unknownMember = new AdditionalMember(root, "m1", single)) {
             // An empty directory with an old identity might have forgotten votes.
             assertThat(single.stop(0)).isZero();
-            single.start(0);
+            single.restart(0);
             single.awaitServing(0);
             List<String> flags = new ArrayList<>(single.flags(0));
             flags.set(flags.indexOf("--data-dir") + 1, root.resolve("empty").toString());
@@ -283,11 +280,10 @@ class MembershipTest {
             Path log = root.resolve("again.log");
             // Both at once: each of them tries for 15 s.
             unknownMember.start();
-            assertThat(ProcessCluster.awaitEnd(ProcessCluster.launch(log, flags)))
-                    .isEqualTo(REFUSED);
+            assertThat(ChildProgram.awaitExit(TestCluster.launch(log, flags))).isEqualTo(REFUSED);
             assertThat(Files.readString(log)).contains("has started before, with another data directory");
 
-            assertThat(ProcessCluster.awaitEnd(unknownMember.process)).isEqualTo(REFUSED);
+            assertThat(ChildProgram.awaitExit(unknownMember.process)).isEqualTo(REFUSED);
             assertThat(unknownMember.log())
                     .contains("no member is expected at [" + unknownMember.peerUrl() + "]")
                     .contains("etcdctl member add m1 --peer-urls=" + unknownMember.peerUrl());

@@ -1,14 +1,13 @@
 package io.althing.acceptance.etcdctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.althing.acceptance.Cluster;
 import io.althing.acceptance.EtcdProcess;
 import io.althing.acceptance.Etcdctl;
-import io.althing.acceptance.LocalCluster;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ForeignPrograms;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.KVGrpc;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
@@ -29,14 +28,14 @@ class MirrorTest {
     @TempDir
     Path root;
 
-    private Cluster cluster;
+    private TestCluster cluster;
     private EtcdProcess etcd;
 
     @BeforeEach
     void start() throws IOException {
         Etcdctl.assumeInstalled();
-        assumeTrue(EtcdProcess.isOnPath("etcd"), "etcd is not installed (Debian package etcd-server): skipped");
-        cluster = new LocalCluster(1);
+        ForeignPrograms.find("etcd");
+        cluster = TestCluster.start(1);
         etcd = EtcdProcess.start(root);
     }
 
@@ -91,11 +90,11 @@ class MirrorTest {
                 : source.launch("make-mirror", "--prefix=" + prefix, flag, target);
         try (EtcdctlSession mirror = new EtcdctlSession(process)) {
             writer.start();
-            ProcessCluster.await("earlier keys are mirrored", () -> has(copy, copied + "first"));
+            Polling.await("earlier keys are mirrored", () -> has(copy, copied + "first"));
             isOver.set(true);
             writer.join();
             source.run("put", prefix + "last", "1");
-            ProcessCluster.await("the last key is mirrored", () -> has(copy, copied + "last"));
+            Polling.await("the last key is mirrored", () -> has(copy, copied + "last"));
             String expected = source.run("get", "--prefix", prefix, "--sort-by=KEY");
             String found = copied.isEmpty()
                     ? copy.run("get", "--from-key", "", "--sort-by=KEY")

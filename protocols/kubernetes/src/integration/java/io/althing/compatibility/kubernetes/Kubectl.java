@@ -1,16 +1,17 @@
 package io.althing.compatibility.kubernetes;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
+import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Runs the real `kubectl`, or another program that reads `KUBECONFIG`. It skips the test if the
@@ -73,54 +74,38 @@ public record Kubectl(
         command.addAll(List.of(more));
         try {
             Path home = Objects.requireNonNull(kubeconfig.getParent());
-            Path folder = Files.createTempDirectory(home, "run");
-            var builder = new ProcessBuilder(command)
-                    .redirectInput(
-                            Files.writeString(folder.resolve("in"), input).toFile())
-                    .redirectOutput(folder.resolve("out").toFile())
-                    .redirectError(folder.resolve("err").toFile());
-            builder.environment()
-                    .keySet()
-                    .removeIf(name -> name.startsWith("XDG_") || name.equalsIgnoreCase("https_proxy"));
-            builder.environment().putAll(Map.of("KUBECONFIG", kubeconfig.toString(), "HOME", home.toString()));
-            builder.environment().putAll(environment);
-            return new Started(builder.start(), folder);
+            return new Started(ChildProgram.of(command)
+                    .input(input)
+                    .separateErrors()
+                    .withoutEnvironment(name -> name.startsWith("XDG_") || name.equalsIgnoreCase("https_proxy"))
+                    .environment(Map.of("KUBECONFIG", kubeconfig.toString(), "HOME", home.toString()))
+                    .environment(environment)
+                    .start());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /// A program that may still run. Closing ends it.
-    public record Started(Process process, Path folder) implements AutoCloseable {
+    public record Started(RunningProgram program) implements AutoCloseable {
         /// Returns what the program has printed so far.
         public String out() {
-            return read("out");
+            return program.output();
         }
 
         public String err() {
-            return read("err");
+            return program.errors();
         }
 
         /// Waits for the end.
         public ProgramResult result() {
-            process.onExit()
-                    .completeOnTimeout(process, RUN_SECONDS_MAX, TimeUnit.SECONDS)
-                    .join();
-            close();
-            return new ProgramResult(process.exitValue(), out(), err());
-        }
-
-        private String read(String name) {
-            try {
-                return Files.readString(folder.resolve(name));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            var result = program.killAfter(Duration.ofSeconds(RUN_SECONDS_MAX));
+            return new ProgramResult(result.exitCode(), result.output(), result.errors());
         }
 
         @Override
         public void close() {
-            process.destroyForcibly().onExit().join();
+            program.close();
         }
     }
 }

@@ -2,8 +2,8 @@ package io.althing.compatibility.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
-import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,9 +18,9 @@ class KubernetesCertificateTest {
     @Test
     void aClientCertificateIsALogin(@TempDir Path folder) throws IOException {
         Stream.of("kubectl", "openssl").forEach(ForeignPrograms::find);
-        assertThat(ServerProgram.awaitEnd(
-                        new ProcessBuilder("../../ops/make-certificates", folder.toString(), "localhost").start()))
-                .isZero();
+        ChildProgram.of("../../ops/make-certificates", folder.toString(), "localhost")
+                .run()
+                .orThrow();
         String files = folder.resolve("member") + "/";
         String tls = " --cacert %1$sca.crt --cert %1$stls.crt --key %1$stls.key".formatted(files);
         try (var cluster = new KubernetesCluster(

@@ -42,7 +42,7 @@ class RealControllersTest {
                 kubectl.ok("delete deployment/web --cascade=foreground");
                 assertThat(kubectl.ok("get pods,replicasets -o name")).isEmpty();
                 assertThat(List.of(scheduler, manager))
-                        .allMatch(each -> each.process().isAlive());
+                        .allMatch(each -> each.program().process().isAlive());
             }
         }
     }

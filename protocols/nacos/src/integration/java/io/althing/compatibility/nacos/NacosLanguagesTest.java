@@ -1,13 +1,12 @@
 package io.althing.compatibility.nacos;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.DownloadedClient;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
-import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -90,13 +89,8 @@ class NacosLanguagesTest {
 
     @AfterAll
     static void stop() {
-        PROCESSES.forEach(NacosLanguagesTest::kill);
+        PROCESSES.forEach(ChildProgram::kill);
         cluster.close();
-    }
-
-    private static void kill(Process process) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
     }
 
     @ParameterizedTest
@@ -124,9 +118,7 @@ class NacosLanguagesTest {
 
     private static void script(String name, boolean beats, Map<String, String> variables, Path runtime, String file)
             throws IOException {
-        var builder = new ProcessBuilder(runtime.toString(), copy(name, file).toString());
-        builder.environment().putAll(variables);
-        run(name, beats, builder);
+        run(name, beats, ChildProgram.of(runtime, copy(name, file).toString()).environment(variables));
     }
 
     private static void go(String name, String major, String version) throws IOException {
@@ -140,32 +132,25 @@ class NacosLanguagesTest {
         Files.writeString(
                 source.resolveSibling("go.mod"),
                 "module client\ngo 1.21\nrequire github.com/nacos-group/nacos-sdk-go" + major + " " + version + "\n");
-        Process build = new ProcessBuilder(go, "build", "-mod=mod", "-o", "client", "client.go")
-                .directory(source.getParent().toFile())
-                .redirectErrorStream(true)
-                .start();
-        PROCESSES.add(build);
-        String output = new String(build.getInputStream().readAllBytes(), UTF_8);
-        assertThat(ServerProgram.awaitEnd(build)).as(output).isZero();
-        run(
-                name,
-                major.isEmpty(),
-                new ProcessBuilder(source.resolveSibling("client").toString()));
+        ChildProgram.of(go, "build", "-mod=mod", "-o", "client", "client.go")
+                .in(source.getParent())
+                .limit(Duration.ofMinutes(15))
+                .run()
+                .orThrow();
+        run(name, major.isEmpty(), ChildProgram.of(source.resolveSibling("client")));
     }
 
-    private static void run(String name, boolean beats, ProcessBuilder builder) throws IOException {
+    private static void run(String name, boolean beats, ChildProgram client) throws IOException {
         Path errors = folder.resolve(name).resolve("errors.txt");
-        builder.command().addAll(List.of(cluster.addresses(), LoginProgram.USER, LoginProgram.PASSWORD, name));
-        Process program = builder.directory(errors.getParent().toFile())
-                .redirectError(errors.toFile())
-                .start();
+        client.arguments(cluster.addresses(), LoginProgram.USER, LoginProgram.PASSWORD, name);
+        Process program = client.in(errors.getParent()).errorsTo(errors).startPiped();
         PROCESSES.add(program);
         try {
             assertThat(nextStep(program)).as(Files.readString(errors)).isEqualTo("registered");
             disturb(name, beats);
             assertThat(nextStep(program)).as(Files.readString(errors)).isEqualTo("done");
         } finally {
-            kill(program);
+            ChildProgram.kill(program);
         }
     }
 

@@ -3,18 +3,17 @@ package io.althing.compatibility.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
-import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 
 /// The parts of [KilledLeaderTest] for programs in other languages. Each gets the Sentinels as
 /// arguments, prints `held`, goes on after a line of input, and prints `done`.
@@ -42,15 +41,14 @@ record ClientPrograms(Path folder, List<String> sentinels) {
     Callable<?> redsync() throws IOException {
         assumeTrue(Integer.getInteger("althing.effort", 1) > 1, "Go builds slowly: give -Dalthing.effort=2");
         Files.writeString(folder.resolve("go.mod"), GO_MODULE);
-        var build = new ProcessBuilder(
-                        ForeignPrograms.find("go").toString(), "build", "-o", "locks", copy("redsync_locks.go"))
-                .directory(folder.toFile())
-                .redirectErrorStream(true);
-        build.environment().putAll(Map.of("GOFLAGS", "-mod=mod", "GONOSUMDB", "*", "GOPROXY", "off"));
-        Process go = build.start();
-        String output = new String(go.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assumeTrue(!output.contains("GOPROXY=off"), "Go's module cache lacks redsync: " + output);
-        assertThat(ServerProgram.awaitEnd(go)).as(output).isZero();
+        ChildProgram.Result build = ChildProgram.of(
+                        ForeignPrograms.find("go"), "build", "-o", "locks", copy("redsync_locks.go"))
+                .in(folder)
+                .environment(Map.of("GOFLAGS", "-mod=mod", "GONOSUMDB", "*", "GOPROXY", "off"))
+                .limit(Duration.ofMinutes(5))
+                .run();
+        assumeTrue(!build.output().contains("GOPROXY=off"), "Go's module cache lacks redsync: " + build.output());
+        build.orThrow();
         return start(folder.resolve("locks").toString());
     }
 
@@ -63,10 +61,8 @@ record ClientPrograms(Path folder, List<String> sentinels) {
 
     private Callable<?> start(String... command) throws IOException {
         Path errors = Files.createTempFile(folder, "errors", ".txt");
-        Process program = new ProcessBuilder(
-                        Stream.concat(Stream.of(command), sentinels.stream()).toList())
-                .redirectError(errors.toFile())
-                .start();
+        Process program =
+                ChildProgram.of(command).arguments(sentinels).errorsTo(errors).startPiped();
         KilledLeaderTest.closedLater(program::destroyForcibly);
         assertThat(program.inputReader().readLine())
                 .as(Files.readString(errors))

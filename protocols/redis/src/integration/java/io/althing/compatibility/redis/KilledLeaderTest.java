@@ -2,8 +2,7 @@ package io.althing.compatibility.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.testkit.FreePorts;
-import io.althing.testkit.MemberProcesses;
+import io.althing.testkit.TestCluster;
 import io.althing.testkit.redis.RespClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,18 +43,16 @@ class KilledLeaderTest {
 
     @BeforeAll
     static void takeLocksAndKillTheLeader(@TempDir Path folder) throws Exception {
-        List<Integer> ports = FreePorts.take(3);
+        var members = closedLater(TestCluster.ofProcesses(Files.createDirectories(folder.resolve("members")), 3)
+                .withProtocols("redis"));
+        List<Integer> ports = IntStream.range(0, 3)
+                .mapToObj(i -> members.protocolPort(i, "redis"))
+                .toList();
         List<String> addresses = ports.stream().map(port -> "127.0.0.1:" + port).toList();
         String advertised = IntStream.range(0, 3)
                 .mapToObj(i -> "m" + i + "=" + addresses.get(i))
                 .collect(Collectors.joining(","));
-        var members = closedLater(new MemberProcesses(
-                Files.createDirectories(folder.resolve("members")),
-                3,
-                i -> List.of(
-                        "--protocols=redis",
-                        "--redis-listen-urls=tcp://" + addresses.get(i),
-                        "--redis-advertised-addresses=" + advertised)));
+        members.withFlags("--redis-advertised-addresses=" + advertised).startAll();
         for (int port : ports) {
             try (var client = new RespClient(port)) {
                 assertThat(client.run("EXISTS ready")).isEqualTo(":0");

@@ -3,13 +3,12 @@ package io.althing.compatibility.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.redis.RespClient;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -248,14 +247,9 @@ class RedisProtocolTest {
     @Test
     void theCommandLineClientGetsItsAnswers() throws IOException {
         String port = Integer.toString(RedisCluster.shared().protocolPort(2, "redis"));
-        Process cli = new ProcessBuilder(ForeignPrograms.find("valkey-cli").toString(), "-3", "-p", port, "-n", "2")
-                .redirectErrorStream(true)
-                .start();
-        try (OutputStream in = cli.getOutputStream()) {
-            in.write("set k v\ninfo\nconfig get data*\nclient setname me\nclient list\ncommand info get\nsadd s a\n"
-                    .getBytes(StandardCharsets.UTF_8));
-        }
-        assertThat(new String(cli.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+        ChildProgram cli = ChildProgram.of(ForeignPrograms.find("valkey-cli"), "-3", "-p", port, "-n", "2")
+                .input("set k v\ninfo\nconfig get data*\nclient setname me\nclient list\ncommand info get\nsadd s a\n");
+        assertThat(cli.run().output())
                 .contains(
                         "redis_version:",
                         "role:master",

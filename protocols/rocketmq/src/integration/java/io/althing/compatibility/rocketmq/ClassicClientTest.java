@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.client.Althing;
 import io.althing.client.messaging.NewMessage;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import java.io.ByteArrayOutputStream;
@@ -304,20 +305,15 @@ class ClassicClientTest {
     /// @param home gets the logs of the client
     private void checkOrders(String topic, Path home, String... program) throws Exception {
         cluster.createTopic(topic, "ANY");
-        Path output = home.resolve("output");
-        var command = Stream.concat(Stream.of(program), Stream.of(cluster.nameServers(), topic));
-        var builder =
-                new ProcessBuilder(command.toList()).redirectErrorStream(true).redirectOutput(output.toFile());
-        builder.environment().put("HOME", home.toString());
-        Process process = builder.start();
-        try {
-            process.waitFor(LONG);
-        } finally {
-            process.destroyForcibly();
-        }
-        assertThat(Files.readAllLines(output))
+        String output = ChildProgram.of(program)
+                .arguments(cluster.nameServers(), topic)
+                .environment("HOME", home.toString())
+                .start()
+                .killAfter(LONG)
+                .output();
+        assertThat(output.lines())
                 .filteredOn(line -> line.startsWith("order-"))
-                .as(Files.readString(output))
+                .as(output)
                 .containsExactlyInAnyOrder("order-0", "order-2", "order-4", "order-6");
     }
 

@@ -3,9 +3,9 @@ package io.althing.compatibility.rocketmq;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.testkit.FreePorts;
-import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,24 +66,14 @@ final class RealBroker implements AutoCloseable {
         Stream.of("java.nio", "jdk.internal.ref", "sun.nio.ch")
                 .forEach(name -> command.add("--add-opens=java.base/" + name + "=ALL-UNNAMED"));
         command.addAll(List.of("-cp", JARS + "/*", "org.apache.rocketmq." + main, "-c", file.toString()));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        processes.add(process);
-        Polling.isTrueWithin(
-                Duration.ofMinutes(3), () -> !process.isAlive() || text(log).contains("boot success"));
-        if (!text(log).contains("boot success")) {
-            close();
-            throw new IOException(main + " does not start: " + text(log));
-        }
-    }
-
-    private static String text(Path log) {
+        RunningProgram program =
+                ChildProgram.of(command).logTo(log).limit(Duration.ofMinutes(3)).start();
+        processes.add(program.process());
         try {
-            return Files.readString(log);
+            program.awaitOutput("boot success");
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            close();
+            throw e;
         }
     }
 

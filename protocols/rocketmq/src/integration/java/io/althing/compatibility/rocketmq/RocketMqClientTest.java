@@ -4,9 +4,9 @@ import static io.althing.compatibility.rocketmq.RocketMqCluster.PROVIDER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -391,19 +391,17 @@ class RocketMqClientTest {
     /// @param home gets the logs of the client
     private static void checkOrders(Path program, String script, String topic, Path home) throws Exception {
         cluster.createTopic("shop%" + topic, "NORMAL");
-        Path output = home.resolve("output");
-        var builder = new ProcessBuilder(program.toString(), "../../protocols/rocketmq/src/integration/resources/" + script, cluster.endpoints(), topic)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
-        builder.environment().put("HOME", home.toString());
-        Process process = builder.start();
-        try {
-            assertThat(process.waitFor(120, TimeUnit.SECONDS)).isTrue();
-        } finally {
-            process.destroyForcibly();
-        }
+        String output = ChildProgram.of(
+                        program,
+                        "../../protocols/rocketmq/src/integration/resources/" + script,
+                        cluster.endpoints(),
+                        topic)
+                .environment("HOME", home.toString())
+                .limit(Duration.ofMinutes(2))
+                .run()
+                .output();
         var millisByBody = new HashMap<String, List<Long>>();
-        for (String line : Files.readAllLines(output)) {
+        for (String line : output.lines().toList()) {
             if (line.startsWith("order-")) {
                 int space = line.indexOf(' ');
                 millisByBody
@@ -411,7 +409,7 @@ class RocketMqClientTest {
                         .add(Long.parseLong(line.substring(space + 1)));
             }
         }
-        assertThat(millisByBody).as(Files.readString(output)).hasSize(16);
+        assertThat(millisByBody).as(output).hasSize(16);
         // The group waits for 1 s, and then for 2 s.
         assertThat(millisByBody.get("order-0"))
                 .hasSize(3)

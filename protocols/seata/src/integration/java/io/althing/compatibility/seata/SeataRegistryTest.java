@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
-import io.althing.testkit.process.ServerProgram;
+import io.althing.testkit.process.ChildProgram;
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,17 +79,12 @@ class SeataRegistryTest {
             settings.forEach((name, value) -> command.add("-D" + name + "=" + value));
             command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
             command.addAll(List.of("-cp", oldClassPath(), OldClientProgram.class.getName()));
-            Path output = folder.resolve("output.txt");
-            Process program = ServerProgram.shortLived(new ProcessBuilder(command))
-                    .redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
-            try {
-                program.waitFor(3, TimeUnit.MINUTES);
-            } finally {
-                program.destroyForcibly();
-            }
-            assertThat(Files.readString(output)).contains("outcome: Committed");
+            assertThat(ChildProgram.of(command)
+                            .shortLived()
+                            .start()
+                            .killAfter(Duration.ofMinutes(3))
+                            .output())
+                    .contains("outcome: Committed");
         }
     }
 

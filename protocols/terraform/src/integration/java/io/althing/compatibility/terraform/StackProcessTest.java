@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ServerProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -99,9 +100,9 @@ class StackProcessTest {
     }
 
     private Process start(ServerProgram program, String words) throws IOException {
-        List<String> command = new ArrayList<>(program.ctlCommand());
-        command.addAll(List.of((words + " --endpoints " + cluster.endpoint()).split(" ")));
-        return new ProcessBuilder(command).redirectErrorStream(true).start();
+        return ChildProgram.of(program.ctlCommand())
+                .arguments((words + " --endpoints " + cluster.endpoint()).split(" "))
+                .startPiped();
     }
 
     private void killAt(String moment, String words) throws IOException {
@@ -114,10 +115,7 @@ class StackProcessTest {
                     .skip(EACH / 5)
                     .findFirst()
                     .isPresent();
-            List<ProcessHandle> providers = process.descendants().toList();
-            process.destroyForcibly();
-            providers.forEach(ProcessHandle::destroyForcibly);
-            ServerProgram.awaitEnd(process);
+            ChildProgram.kill(process);
             assertThat(isReached).as("%s in %s", moment, seen).isTrue();
         }
     }
@@ -144,7 +142,7 @@ class StackProcessTest {
                 long between = System.nanoTime();
                 Process ours = start(ServerProgram.ofProperty(), "stack plan " + tofu.folder());
                 String output = new String(ours.getInputStream().readAllBytes(), UTF_8);
-                assertThat(ServerProgram.awaitEnd(ours)).as(output).isZero();
+                assertThat(ChildProgram.awaitExit(ours)).as(output).isZero();
                 System.out.printf(
                         "plan of %d resources %s: tofu %d ms, ctl stack %d ms%n",
                         count, state, (between - start) / 1_000_000, (System.nanoTime() - between) / 1_000_000);

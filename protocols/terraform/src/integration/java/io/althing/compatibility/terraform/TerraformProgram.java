@@ -3,8 +3,9 @@ package io.althing.compatibility.terraform;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
-import io.althing.testkit.process.ServerProgram;
+import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,18 +42,19 @@ public final class TerraformProgram {
     public record Outcome(int exitCode, String output) {}
 
     /// A command that runs.
-    public record Started(Process process, Path out, Path err) {
+    public record Started(RunningProgram program) {
+        public Process process() {
+            return program.process();
+        }
+
         public Outcome await() throws IOException {
-            int exitCode = ServerProgram.awaitEnd(process);
-            return new Outcome(exitCode, Files.readString(out) + Files.readString(err));
+            ChildProgram.Result result = program.awaitResult();
+            return new Outcome(result.exitCode(), result.output() + result.errors());
         }
 
         /// Kills the program and its providers without a warning.
         public void kill() {
-            List<ProcessHandle> children = process.descendants().toList();
-            process.destroyForcibly();
-            children.forEach(ProcessHandle::destroyForcibly);
-            ServerProgram.awaitEnd(process);
+            program.close();
         }
     }
 
@@ -115,16 +117,11 @@ public final class TerraformProgram {
     }
 
     public Started start(String... arguments) throws IOException {
-        var command = new ArrayList<>(List.of(program.toString()));
-        command.addAll(List.of(arguments));
-        Path out = Files.createTempFile(folder, "command", ".out");
-        Path err = Files.createTempFile(folder, "command", ".err");
-        var builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile());
-        builder.environment().putAll(environment);
-        return new Started(builder.start(), out, err);
+        return new Started(ChildProgram.of(program, arguments)
+                .in(folder)
+                .separateErrors()
+                .environment(environment)
+                .start());
     }
 
     public Outcome run(String... arguments) throws IOException {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.compatibility.Ensemble;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
-import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ class MonitorDifferentialTest {
 
     @AfterEach
     void stop() {
-        originals.forEach(process -> ServerProgram.awaitEnd(process.destroyForcibly()));
+        originals.forEach(process -> ChildProgram.awaitExit(process.destroyForcibly()));
     }
 
     @Test
@@ -186,15 +186,10 @@ class MonitorDifferentialTest {
                 clientPortAddress=127.0.0.1
                 """.formatted(peerPorts.toArray());
         Path file = Files.writeString(data.resolve("zoo.cfg"), settings + "clientPort=" + port + "\ndataDir=" + data);
-        var command = new ProcessBuilder(
-                ProcessHandle.current().info().command().orElseThrow(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                QuorumPeerMain.class.getName(),
-                file.toString());
-        originals.add(ServerProgram.shortLived(command)
-                .redirectErrorStream(true)
-                .redirectOutput(data.resolve("output").toFile())
-                .start());
+        originals.add(ChildProgram.java(QuorumPeerMain.class, file.toString())
+                .shortLived()
+                .logTo(data.resolve("output"))
+                .start()
+                .process());
     }
 }

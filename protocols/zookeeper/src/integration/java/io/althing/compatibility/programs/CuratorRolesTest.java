@@ -10,8 +10,8 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
-import io.althing.testkit.process.ServerProgram;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,14 +154,9 @@ class CuratorRolesTest {
                     print(client.Lock(top + "/lock").acquire(timeout=60))
                     client.stop()
                 """;
-        Path output = folder.resolve("output");
-        Process process = new ProcessBuilder(
-                        python.toString(), "-c", script, "127.0.0.1:" + cluster.protocolPort(0, "zookeeper"))
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        ServerProgram.awaitEnd(process);
-        assertThat(output).content().isEqualTo("/python/a/b\nTrue\n/group/python/a/b\nTrue\n");
+        ChildProgram client =
+                ChildProgram.of(python, "-c", script, "127.0.0.1:" + cluster.protocolPort(0, "zookeeper"));
+        assertThat(client.run().output()).isEqualTo("/python/a/b\nTrue\n/group/python/a/b\nTrue\n");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.compatibility.Ensemble;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
@@ -11,9 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
@@ -119,17 +118,10 @@ class ProgramsTest {
     private String python(String script, String... arguments) throws IOException, InterruptedException {
         Path file = folder.resolve("script.py");
         Files.writeString(file, script);
-        Path output = folder.resolve("output");
-        List<String> command =
-                new ArrayList<>(List.of(ForeignPrograms.pythonWith("kazoo").toString(), file.toString()));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        if (!process.waitFor(PYTHON_SECONDS, TimeUnit.SECONDS)) {
-            process.destroyForcibly().waitFor();
-        }
-        return Files.readString(output);
+        return ChildProgram.of(ForeignPrograms.pythonWith("kazoo"), file.toString())
+                .arguments(arguments)
+                .start()
+                .killAfter(Duration.ofSeconds(PYTHON_SECONDS))
+                .output();
     }
 }

@@ -10,6 +10,7 @@ import io.althing.server.config.ServerConfig;
 import io.althing.server.config.ServerConfigParser;
 import io.althing.server.config.Settings;
 import io.althing.server.config.UsageException;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,13 +31,12 @@ class ComposeFileTest {
     /// @param options the content of `.env`
     private Output config(String options) throws IOException {
         Files.writeString(folder.resolve(".env"), options);
-        ProcessBuilder compose = new ProcessBuilder(
+        ChildProgram compose = ChildProgram.of(
                 ForeignPrograms.find("docker-compose").toString(),
                 "--file=" + OPS.resolve("compose/compose.yaml"),
                 "--project-directory=" + folder,
                 "config");
-        compose.environment().keySet().retainAll(List.of("HOME"));
-        return Output.of(compose);
+        return Output.of(compose.withoutEnvironment(name -> !name.equals("HOME")));
     }
 
     private Object services(String options) throws IOException {

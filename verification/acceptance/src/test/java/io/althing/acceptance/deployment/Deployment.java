@@ -7,9 +7,8 @@ import io.althing.platform.ProtocolModules;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
-import io.althing.testkit.process.ServerProgram;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,10 +27,9 @@ final class Deployment {
 
     /// @param text standard output and standard error
     record Output(int exitCode, String text) {
-        static Output of(ProcessBuilder command) throws IOException {
-            Process process = command.redirectErrorStream(true).start();
-            String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            return new Output(ServerProgram.awaitEnd(process), text);
+        static Output of(ChildProgram program) throws IOException {
+            ChildProgram.Result result = program.run();
+            return new Output(result.exitCode(), result.output());
         }
 
         String ofSuccess() {

@@ -8,6 +8,7 @@ import io.althing.acceptance.deployment.Deployment.Output;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.server.config.ServerConfig;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
@@ -55,18 +56,17 @@ class HelmChartTest {
 
     @AfterEach
     void stop() {
-        processes.forEach(process -> ServerProgram.awaitEnd(process.destroyForcibly()));
+        processes.forEach(process -> ChildProgram.awaitExit(process.destroyForcibly()));
     }
 
     /// Runs helm or kubectl, with the configuration and the caches of this test only.
     private Output run(String program, String... arguments) throws IOException {
-        ProcessBuilder command =
-                new ProcessBuilder(ForeignPrograms.find(program).toString(), "--namespace=shop");
-        command.command().addAll(List.of(arguments));
-        command.environment().clear();
-        command.environment().put("HOME", folder.toString());
-        command.environment().put("KUBECONFIG", folder.resolve("kubeconfig").toString());
-        return Output.of(command);
+        return Output.of(ChildProgram.of(ForeignPrograms.find(program), "--namespace=shop")
+                .arguments(arguments)
+                .withoutEnvironment(_ -> true)
+                .environment("HOME", folder.toString())
+                .environment("KUBECONFIG", folder.resolve("kubeconfig").toString())
+                .limit(Duration.ofMinutes(3)));
     }
 
     private Output template(String... values) throws IOException {
@@ -191,7 +191,7 @@ class HelmChartTest {
         Stream.of("kube-apiserver", "kubectl", "openssl").forEach(ForeignPrograms::find);
         String all = TLS + "," + forEachProtocol("enabled");
         Output alone = template(all, "members=1,tls.clientCertificates=true,backup.claimName=backups");
-        Output.of(new ProcessBuilder(OPS + "/make-certificates", folder + "/tls", "*" + PEERS))
+        Output.of(ChildProgram.of(OPS + "/make-certificates", folder + "/tls", "*" + PEERS))
                 .ofSuccess();
         startApiServer(startMember(flags(alone, "althing-0")));
         Path objects = Files.writeString(
@@ -275,10 +275,10 @@ class HelmChartTest {
     }
 
     private void start(String name, List<String> command) throws IOException {
-        processes.add(new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve(name + ".log").toFile())
-                .start());
+        processes.add(ChildProgram.of(command)
+                .logTo(folder.resolve(name + ".log"))
+                .start()
+                .process());
     }
 
     private interface Condition {

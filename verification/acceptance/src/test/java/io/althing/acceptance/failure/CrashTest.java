@@ -2,8 +2,9 @@ package io.althing.acceptance.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.CompactionRequest;
@@ -50,7 +51,7 @@ class CrashTest {
     @TempDir
     static Path root;
 
-    private static ProcessCluster cluster;
+    private static TestCluster cluster;
 
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
     private final AtomicLong written = new AtomicLong();
@@ -59,9 +60,9 @@ class CrashTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new ProcessCluster(root, 3, "--snapshot-count=500");
+        cluster = TestCluster.ofProcesses(root, 3, "--snapshot-count=500");
         // A killed member must leave nothing there.
-        cluster.environment.put("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + Files.createDirectory(root.resolve("tmp")));
+        cluster.withEnvironment("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + Files.createDirectory(root.resolve("tmp")));
         cluster.startAll();
     }
 
@@ -77,7 +78,7 @@ class CrashTest {
     @Test
     void killsAmidCompactionAndDefragmentationLoseNothingAndLeaveEqualHistories() throws Exception {
         try (Client client = Client.builder()
-                .endpoints(cluster.endpoints().toArray(String[]::new))
+                .endpoints(cluster.urls().toArray(String[]::new))
                 .build()) {
             List<Thread> writers = new ArrayList<>();
             writers.add(Thread.ofVirtual().start(this::putAndDelete));
@@ -91,7 +92,7 @@ class CrashTest {
                 long before = localRevision(victim);
                 killAmidDefragmentation(victim);
                 awaitWrites();
-                cluster.start(victim);
+                cluster.restart(victim);
                 assertThat(localRevision(victim))
                         .as("the first response after the restart")
                         .isGreaterThanOrEqualTo(before);
@@ -104,7 +105,7 @@ class CrashTest {
         }
         cluster.awaitEqualStates();
         for (int i = 0; i < cluster.size(); i++) {
-            assertHasEverything(cluster.endpoint(i));
+            assertHasEverything(cluster.url(i));
         }
         assertHistoriesAreEqual();
         assertThat(root.resolve("tmp")).isEmptyDirectory();
@@ -141,7 +142,7 @@ class CrashTest {
     /// The revision of a member's first response to a serializable read.
     private static long localRevision(int member) {
         AtomicLong revision = new AtomicLong();
-        ProcessCluster.await("a response of member " + member, () -> {
+        Polling.await("a response of member " + member, () -> {
             ManagedChannel channel = Requests.connect(cluster.clientPort(member));
             try {
                 revision.set(KVGrpc.newBlockingStub(channel)
@@ -161,8 +162,7 @@ class CrashTest {
     private void awaitWrites() {
         int enough = acknowledged.size() + WRITES_BETWEEN_KILLS;
         long enoughChanges = written.get() + CHANGES_BETWEEN_KILLS;
-        ProcessCluster.await(
-                "acknowledged writes", () -> acknowledged.size() >= enough && written.get() >= enoughChanges);
+        Polling.await("acknowledged writes", () -> acknowledged.size() >= enough && written.get() >= enoughChanges);
     }
 
     private void write(Client client, int writer) {

@@ -3,15 +3,16 @@ package io.althing.acceptance.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.althing.acceptance.ProcessCluster;
 import io.althing.server.CtlRunner;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ForeignPrograms;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.Client;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,26 +23,19 @@ class DiskStallTest {
     Path root;
 
     private static String run(String... command) throws Exception {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as("%s: %s", List.of(command), output).isZero();
-        return output;
+        return ChildProgram.of(command).run().orThrow();
     }
 
-    private static boolean isMountable() throws IOException, InterruptedException {
+    private static boolean isMountable() {
         return Files.isWritable(Path.of("/dev/loop-control"))
-                && new ProcessBuilder("sh", "-c", "command -v mkfs.ext4 mount fsfreeze")
-                                .redirectErrorStream(true)
-                                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                                .start()
-                                .waitFor()
-                        == 0;
+                && Stream.of("mkfs.ext4", "mount", "fsfreeze")
+                        .allMatch(name -> ForeignPrograms.lookUp(name).isPresent());
     }
 
     @Test
     void aLeaderWithAStalledDiskIsReplaced() throws Exception {
         assumeTrue(isMountable(), "needs root, loop devices, mkfs.ext4 and fsfreeze");
-        ProcessCluster cluster = new ProcessCluster(root, 3);
+        TestCluster cluster = TestCluster.ofProcesses(root, 3);
         Path image = root.resolve("disk.img");
         run("truncate", "-s", "300M", image.toString());
         run("mkfs.ext4", "-q", image.toString());
@@ -53,13 +47,12 @@ class DiskStallTest {
             makeLeader(cluster, 0);
             run("fsfreeze", "--freeze", mount.toString());
             isFrozen = true;
-            try (Client client = Client.builder()
-                    .endpoints(cluster.endpoint(1), cluster.endpoint(2))
-                    .build()) {
+            try (Client client =
+                    Client.builder().endpoints(cluster.url(1), cluster.url(2)).build()) {
                 client.getKVClient()
                         .put(CrashTest.bytes("k"), CrashTest.bytes("v"))
                         .get(30, TimeUnit.SECONDS);
-                ProcessCluster.await("another leader", () -> cluster.isLeader(1) || cluster.isLeader(2));
+                Polling.await("another leader", () -> cluster.isLeader(1) || cluster.isLeader(2));
                 client.getKVClient()
                         .put(CrashTest.bytes("k"), CrashTest.bytes("w"))
                         .get(30, TimeUnit.SECONDS);
@@ -75,28 +68,28 @@ class DiskStallTest {
                 run("fsfreeze", "--unfreeze", mount.toString());
             }
             cluster.close();
-            ProcessCluster.awaitEnd(cluster.process(0));
+            ChildProgram.awaitExit(cluster.process(0));
             run("umount", mount.toString());
         }
     }
 
-    private static void makeLeader(ProcessCluster cluster, int member) throws Exception {
+    private static void makeLeader(TestCluster cluster, int member) throws Exception {
         if (cluster.leader() != member) {
             String id = CtlRunner.output(
-                            "member", "list", "--endpoints", cluster.endpoint(0).substring(7))
+                            "member", "list", "--endpoints", cluster.url(0).substring(7))
                     .lines()
                     .filter(line -> line.contains(" m" + member + " "))
                     .findFirst()
                     .orElseThrow()
                     .split(" ", 2)[0];
             moveLeader(cluster, Long.parseUnsignedLong(id, 16));
-            ProcessCluster.await("member " + member + " leads", () -> cluster.leader() == member);
+            Polling.await("member " + member + " leads", () -> cluster.leader() == member);
         }
     }
 
-    private static void moveLeader(ProcessCluster cluster, long id) throws Exception {
+    private static void moveLeader(TestCluster cluster, long id) throws Exception {
         try (Client client =
-                Client.builder().endpoints(cluster.endpoint(cluster.leader())).build()) {
+                Client.builder().endpoints(cluster.url(cluster.leader())).build()) {
             client.getMaintenanceClient().moveLeader(id).get();
         }
     }

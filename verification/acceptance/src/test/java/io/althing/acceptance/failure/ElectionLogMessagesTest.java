@@ -2,8 +2,10 @@ package io.althing.acceptance.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.KVGrpc;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
@@ -21,7 +23,7 @@ class ElectionLogMessagesTest {
     @TempDir
     Path root;
 
-    private static List<String> lines(ProcessCluster cluster, int i) {
+    private static List<String> lines(TestCluster cluster, int i) {
         try {
             return Files.readAllLines(cluster.log(i));
         } catch (IOException e) {
@@ -30,21 +32,21 @@ class ElectionLogMessagesTest {
     }
 
     /// Waits until this member has logged an event since the line `from`.
-    private static List<String> logged(ProcessCluster cluster, int i, int from, String event) {
-        ProcessCluster.await(
+    private static List<String> logged(TestCluster cluster, int i, int from, String event) {
+        Polling.await(
                 "m" + i + " logs " + event,
                 () -> since(cluster, i, from).stream().anyMatch(line -> line.contains(event)));
         return since(cluster, i, from);
     }
 
-    private static List<String> since(ProcessCluster cluster, int i, int from) {
+    private static List<String> since(TestCluster cluster, int i, int from) {
         List<String> all = lines(cluster, i);
         return all.subList(Math.min(from, all.size()), all.size());
     }
 
-    private static int newLeader(ProcessCluster cluster, int old) {
+    private static int newLeader(TestCluster cluster, int old) {
         int[] found = {-1};
-        ProcessCluster.await("another leader", () -> {
+        Polling.await("another leader", () -> {
             for (int i = 0; i < 3; i++) {
                 if (i != old && cluster.isLeader(i)) {
                     found[0] = i;
@@ -57,7 +59,7 @@ class ElectionLogMessagesTest {
 
     @Test
     void logsAndFlightRecordingsDescribeAFailover() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(root, 3)) {
+        try (TestCluster cluster = TestCluster.ofProcesses(root, 3)) {
             cluster.startAll();
             int old = cluster.leader();
             FlightRecording recording = FlightRecording.start(cluster, (old + 1) % 3);
@@ -99,7 +101,7 @@ class ElectionLogMessagesTest {
         }
     }
 
-    private static void write(ProcessCluster cluster, int member) {
+    private static void write(TestCluster cluster, int member) {
         ManagedChannel channel = Requests.connect(cluster.clientPort(member));
         try {
             var kv = Requests.of(KVGrpc.newBlockingStub(channel));
@@ -145,16 +147,16 @@ class ElectionLogMessagesTest {
     @Test
     void logsGoOnlyToTheConfiguredOutputs() throws Exception {
         Path file = root.resolve("members.log");
-        try (ProcessCluster cluster = new ProcessCluster(root, 1, "--log-outputs=" + file, "--log-level=info")) {
+        try (TestCluster cluster = TestCluster.ofProcesses(root, 1, "--log-outputs=" + file, "--log-level=info")) {
             cluster.startAll();
             assertThat(cluster.stop(0)).isZero();
             assertThat(Files.readString(file)).contains("event=elected", "event=serving", "event=stopped");
             assertThat(Files.readString(cluster.log(0))).doesNotContain("event=");
         }
         Path refused = root.resolve("refused.log");
-        Process process = ProcessCluster.launch(
+        Process process = TestCluster.launch(
                 refused, List.of("--data-dir=" + root.resolve("d"), "--log-outputs=" + root.resolve("no/where.log")));
-        assertThat(ProcessCluster.awaitEnd(process)).isEqualTo(2);
+        assertThat(ChildProgram.awaitExit(process)).isEqualTo(2);
         assertThat(Files.readString(refused))
                 .contains("--log-outputs: cannot write to")
                 .hasLineCount(1);

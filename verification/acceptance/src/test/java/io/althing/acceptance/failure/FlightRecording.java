@@ -2,20 +2,18 @@ package io.althing.acceptance.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
 /// A recording of a member that was started without special flags, made with the JDK's `jcmd`.
-record FlightRecording(ProcessCluster cluster, int member) {
-    private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+record FlightRecording(TestCluster cluster, int member) {
 
-    static FlightRecording start(ProcessCluster cluster, int member) throws IOException {
+    static FlightRecording start(TestCluster cluster, int member) throws IOException {
         FlightRecording recording = new FlightRecording(cluster, member);
         assertThat(recording.jcmd("JFR.start", "name=writes")).contains("Started recording");
         return recording;
@@ -28,12 +26,9 @@ record FlightRecording(ProcessCluster cluster, int member) {
     }
 
     private String jcmd(String... command) throws IOException {
-        List<String> words = new ArrayList<>(
-                List.of(JCMD.toString(), Long.toString(cluster.process(member).pid())));
-        words.addAll(List.of(command));
-        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(ProcessCluster.awaitEnd(process)).as(output).isZero();
-        return output;
+        return ChildProgram.jdk("jcmd", Long.toString(cluster.process(member).pid()))
+                .arguments(command)
+                .run()
+                .orThrow();
     }
 }

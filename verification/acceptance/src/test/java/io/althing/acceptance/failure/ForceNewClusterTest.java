@@ -2,7 +2,9 @@ package io.althing.acceptance.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.kv.GetResponse;
@@ -26,21 +28,21 @@ class ForceNewClusterTest {
     @TempDir
     Path root;
 
-    private static Client client(ProcessCluster cluster, int member) {
-        return Client.builder().endpoints(cluster.endpoint(member)).build();
+    private static Client client(TestCluster cluster, int member) {
+        return Client.builder().endpoints(cluster.url(member)).build();
     }
 
     private static ByteSequence bytes(String text) {
         return CrashTest.bytes(text);
     }
 
-    private Process forceNewCluster(ProcessCluster cluster, int member) throws Exception {
+    private Process forceNewCluster(TestCluster cluster, int member) throws Exception {
         List<String> flags = new ArrayList<>(cluster.flags(member));
         flags.add("--force-new-cluster");
-        return ProcessCluster.launch(cluster.log(member), flags);
+        return TestCluster.launch(cluster.log(member), flags);
     }
 
-    private static long members(ProcessCluster cluster, int member) throws Exception {
+    private static long members(TestCluster cluster, int member) throws Exception {
         try (Client client = client(cluster, member)) {
             return client.getClusterClient().listMember().get().getMembers().size();
         }
@@ -48,7 +50,7 @@ class ForceNewClusterTest {
 
     @Test
     void theSurvivorContinuesAloneWithAllAcknowledgedWrites() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(root, 2).startAll()) {
+        try (TestCluster cluster = TestCluster.ofProcesses(root, 2).startAll()) {
             continueWithLastMember(cluster);
 
             // A flag that was not removed deletes no data at the next start.
@@ -61,14 +63,14 @@ class ForceNewClusterTest {
                 }
             } finally {
                 again.destroy();
-                ProcessCluster.awaitEnd(again);
+                ChildProgram.awaitExit(again);
             }
 
             // It continues with its usual flags, and the lost members stay removed.
-            cluster.start(1);
+            cluster.restart(1);
             cluster.awaitServing(1);
-            cluster.start(0);
-            ProcessCluster.await(
+            cluster.restart(0);
+            Polling.await(
                     "the old member is refused", () -> logOf(cluster, 0).contains("it belongs to another cluster"));
             assertThat(members(cluster, 1)).isOne();
         }
@@ -79,7 +81,7 @@ class ForceNewClusterTest {
     void aJournalOnAnotherDiskIsUsed() throws Exception {
         Path journals = Files.createDirectory(root.resolve("journals"));
         // The files are moved in the same way if there were no other members.
-        try (ProcessCluster cluster = new ProcessCluster(
+        try (TestCluster cluster = TestCluster.ofProcesses(
                         root, 1, "--wal-dir", journals.resolve("j{i}").toString())
                 .startAll()) {
             continueWithLastMember(cluster);
@@ -87,12 +89,12 @@ class ForceNewClusterTest {
             assertThat(journals.resolve("j0-quarantine-1")).isNotEmptyDirectory();
             assertThat(journals.resolve("j0-new-cluster")).doesNotExist();
 
-            cluster.start(0);
+            cluster.restart(0);
             cluster.awaitServing(0);
         }
     }
 
-    private void continueWithLastMember(ProcessCluster cluster) throws Exception {
+    private void continueWithLastMember(TestCluster cluster) throws Exception {
         long before;
         try (Client client = client(cluster, 0)) {
             for (int i = 0; i < WRITES; i++) {
@@ -112,11 +114,11 @@ class ForceNewClusterTest {
             assertServesAlone(cluster, last, before);
         } finally {
             survivor.destroy();
-            ProcessCluster.awaitEnd(survivor);
+            ChildProgram.awaitExit(survivor);
         }
     }
 
-    private static void assertServesAlone(ProcessCluster cluster, int member, long before) throws Exception {
+    private static void assertServesAlone(TestCluster cluster, int member, long before) throws Exception {
         assertThat(members(cluster, member)).isOne();
         assertThat(logOf(cluster, member)).contains("event=force_new_cluster");
         try (Client client = client(cluster, member)) {
@@ -132,7 +134,7 @@ class ForceNewClusterTest {
         }
     }
 
-    private static String logOf(ProcessCluster cluster, int member) {
+    private static String logOf(TestCluster cluster, int member) {
         try {
             return Files.readString(cluster.log(member));
         } catch (IOException e) {
@@ -153,9 +155,9 @@ class ForceNewClusterTest {
 
     @Test
     void aMemberWithoutDataIsRefused() throws Exception {
-        ProcessCluster cluster = new ProcessCluster(root, 1);
+        TestCluster cluster = TestCluster.ofProcesses(root, 1);
         Process withoutData = forceNewCluster(cluster, 0);
-        assertThat(ProcessCluster.awaitEnd(withoutData)).isEqualTo(REFUSED);
+        assertThat(ChildProgram.awaitExit(withoutData)).isEqualTo(REFUSED);
         assertThat(Files.readString(cluster.log(0))).contains("holds nothing: give the one that survived");
     }
 }

@@ -3,8 +3,10 @@ package io.althing.acceptance.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -40,11 +42,11 @@ class PausedLeaderTest {
     @TempDir
     static Path root;
 
-    private static ProcessCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new ProcessCluster(root, 3, "--log-format=json").startAll();
+        cluster = TestCluster.ofProcesses(root, 3, "--log-format=json").startAll();
     }
 
     @AfterAll
@@ -64,17 +66,12 @@ class PausedLeaderTest {
     }
 
     private static void signal(int member, String signal) throws Exception {
-        Process kill = new ProcessBuilder(
-                        "kill",
-                        "-" + signal,
-                        Long.toString(cluster.process(member).pid()))
-                .start();
-        assertThat(kill.waitFor()).isZero();
+        ChildProgram.signal(cluster.process(member).pid(), signal);
     }
 
     private static int anotherLeader(int paused) {
         int[] leader = {-1};
-        ProcessCluster.await("another leader", () -> {
+        Polling.await("another leader", () -> {
             for (int i = 0; i < cluster.size(); i++) {
                 if (i != paused && cluster.isLeader(i)) {
                     leader[0] = i;
@@ -180,7 +177,7 @@ class PausedLeaderTest {
     private static void awaitGone(int member) {
         ManagedChannel channel = Requests.connect(cluster.clientPort(member));
         try {
-            ProcessCluster.await(
+            Polling.await(
                     "the lease has ended",
                     () -> Requests.of(KVGrpc.newBlockingStub(channel))
                                     .range(Requests.get("leased").build())
@@ -214,7 +211,7 @@ class PausedLeaderTest {
 
     /// Waits until this member has logged an event since the line `from`.
     private static Map<?, ?> awaitEvent(int member, int from, String name) throws IOException {
-        ProcessCluster.await("m" + member + " logs " + name, () -> {
+        Polling.await("m" + member + " logs " + name, () -> {
             try {
                 return lines(member).stream().skip(from).anyMatch(line -> line.contains("\"event\":\"" + name + "\""));
             } catch (IOException e) {

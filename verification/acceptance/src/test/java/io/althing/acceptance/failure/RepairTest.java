@@ -2,12 +2,14 @@ package io.althing.acceptance.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
 import io.althing.server.CtlRunner;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.RocksDbDirectory;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.MemberListRequest;
@@ -37,11 +39,12 @@ class RepairTest {
     @TempDir
     static Path root;
 
-    private static ProcessCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new ProcessCluster(root, 3, "--snapshot-count", "50", "--corrupt-check-time", "1s").startAll();
+        cluster = TestCluster.ofProcesses(root, 3, "--snapshot-count", "50", "--corrupt-check-time", "1s")
+                .startAll();
     }
 
     @AfterAll
@@ -53,7 +56,7 @@ class RepairTest {
 
     private static void write(int count) throws Exception {
         try (Client client = Client.builder()
-                .endpoints(cluster.endpoints().toArray(String[]::new))
+                .endpoints(cluster.urls().toArray(String[]::new))
                 .build()) {
             for (int i = 0; i < count; i++) {
                 client.getKVClient()
@@ -99,10 +102,10 @@ class RepairTest {
     }
 
     private static void assertRejoins(int victim) throws Exception {
-        cluster.start(victim);
+        cluster.restart(victim);
         cluster.awaitServing(victim);
         cluster.awaitEqualStates();
-        ProcessCluster.await("three voters again", () -> voters(victim) == 3);
+        Polling.await("three voters again", () -> voters(victim) == 3);
         write(10);
     }
 
@@ -145,7 +148,7 @@ class RepairTest {
         List<String> flags = new ArrayList<>(cluster.flags(victim));
         flags.add("--auto-repair=false");
         Path log = root.resolve("unrepaired.log");
-        assertThat(ProcessCluster.awaitEnd(ProcessCluster.launch(log, flags))).isEqualTo(REFUSED);
+        assertThat(ChildProgram.awaitExit(TestCluster.launch(log, flags))).isEqualTo(REFUSED);
         assertThat(Files.readString(log)).contains("is damaged");
 
         assertRejoins(victim);
@@ -179,15 +182,15 @@ class RepairTest {
                 "replace",
                 "m" + victim,
                 "--endpoints",
-                cluster.endpoint(other).substring(7));
+                cluster.url(other).substring(7));
         assertThat(output).contains("takes the place of");
         assertRejoins(victim);
     }
 
     private static String logOfRefusal(int victim) throws IOException {
         Files.delete(cluster.log(victim));
-        cluster.start(victim);
-        assertThat(ProcessCluster.awaitEnd(cluster.process(victim))).isEqualTo(REFUSED);
+        cluster.restart(victim);
+        assertThat(ChildProgram.awaitExit(cluster.process(victim))).isEqualTo(REFUSED);
         return Files.readString(cluster.log(victim));
     }
 
@@ -199,9 +202,9 @@ class RepairTest {
         assertThat(cluster.stop(victim)).isZero();
         Path quarantine = quarantine(victim);
         tamper(cluster.directory(victim).resolve("store"));
-        cluster.start(victim);
+        cluster.restart(victim);
         write(10);
-        assertThat(ProcessCluster.awaitEnd(cluster.process(victim))).isEqualTo(UNFIT);
+        assertThat(ChildProgram.awaitExit(cluster.process(victim))).isEqualTo(UNFIT);
         assertThat(Files.readString(cluster.log(victim))).contains("differs from that of the majority");
         assertThat(alarms(other)).isOne();
         write(10);
@@ -225,7 +228,7 @@ class RepairTest {
     }
 
     private static int alarms(int asked) throws Exception {
-        try (Client client = Client.builder().endpoints(cluster.endpoint(asked)).build()) {
+        try (Client client = Client.builder().endpoints(cluster.url(asked)).build()) {
             return client.getMaintenanceClient().listAlarms().get().getAlarms().size();
         }
     }

@@ -3,8 +3,10 @@ package io.althing.acceptance.failure;
 import static io.althing.acceptance.failure.CrashTest.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.ProcessCluster;
 import io.althing.platform.feature.Feature;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.Client;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +16,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -29,7 +30,7 @@ class SkipCommandTest {
     @TempDir
     Path root;
 
-    private ProcessCluster cluster(int members) throws Exception {
+    private TestCluster cluster(int members) throws Exception {
         Path services = Files.createDirectories(root.resolve("plugin/META-INF/services"));
         Files.writeString(services.resolve(Feature.class.getName()), HaltingFeature.class.getName());
         URI classes = HaltingFeature.class
@@ -37,15 +38,14 @@ class SkipCommandTest {
                 .getCodeSource()
                 .getLocation()
                 .toURI();
-        var cluster = new ProcessCluster(root, members);
-        cluster.plugins.addAll(
-                List.of(root.resolve("plugin").toString(), Path.of(classes).toString()));
-        cluster.jvmOptions.add("-D" + HaltingFeature.TRIGGER + "=" + root.resolve("trigger"));
+        var cluster = TestCluster.ofProcesses(root, members);
+        cluster.withPlugins(root.resolve("plugin"), Path.of(classes));
+        cluster.withJvmOptions("-D" + HaltingFeature.TRIGGER + "=" + root.resolve("trigger"));
         return cluster;
     }
 
     /// Returns the value of the flag in the first line of this event.
-    private static Optional<String> advice(ProcessCluster cluster, int member, String event) {
+    private static Optional<String> advice(TestCluster cluster, int member, String event) {
         try {
             return Files.readAllLines(cluster.log(member)).stream()
                     .filter(line -> line.contains("event=" + event + " index="))
@@ -56,10 +56,10 @@ class SkipCommandTest {
         }
     }
 
-    private static void grantAndRevoke(ProcessCluster cluster, HttpClient http, long lease) throws Exception {
+    private static void grantAndRevoke(TestCluster cluster, HttpClient http, long lease) throws Exception {
         var body = HttpRequest.BodyPublishers.ofString("{\"ID\":" + lease + ",\"TTL\":600}");
         var request = HttpRequest.newBuilder().POST(body);
-        String calls = cluster.endpoint(0) + "/v3/lease/";
+        String calls = cluster.url(0) + "/v3/lease/";
         var discard = HttpResponse.BodyHandlers.discarding();
         assertThat(http.send(request.uri(URI.create(calls + "grant")).build(), discard)
                         .statusCode())
@@ -71,19 +71,19 @@ class SkipCommandTest {
     @Test
     @Tag("thorough")
     void threeMembersGoOnWithoutTheCommandThatOverflowsTheirStacks() throws Exception {
-        try (ProcessCluster cluster = cluster(3).startAll()) {
+        try (TestCluster cluster = cluster(3).startAll()) {
             int leader = cluster.leader();
             Files.createFile(root.resolve("trigger"));
-            assertThat(ProcessCluster.awaitEnd(cluster.process(leader))).isEqualTo(HALTED);
+            assertThat(ChildProgram.awaitExit(cluster.process(leader))).isEqualTo(HALTED);
 
-            cluster.environment.put(
+            cluster.withEnvironment(
                     "ALTHING_SKIP_COMMAND",
                     advice(cluster, leader, "apply_halted").orElseThrow());
             IntStream.range(0, 3).forEach(cluster::kill);
             cluster.startAll();
 
             cluster.awaitEqualStates();
-            try (Client client = Client.builder().endpoints(cluster.endpoint(0)).build()) {
+            try (Client client = Client.builder().endpoints(cluster.url(0)).build()) {
                 assertThat(client.getKVClient().get(bytes("before")).get().getCount())
                         .isOne();
                 assertThat(client.getKVClient().get(bytes("after")).get().getCount())
@@ -94,29 +94,29 @@ class SkipCommandTest {
 
     @Test
     void aMemberNamesTheStepThatFailsExhaustsItsMemoryOrHangs() throws Exception {
-        try (ProcessCluster cluster = cluster(1).startAll();
+        try (TestCluster cluster = cluster(1).startAll();
                 HttpClient http = HttpClient.newHttpClient()) {
             grantAndRevoke(cluster, http, HaltingFeature.THROWS);
-            ProcessCluster.await("a counted failure", () -> cluster.metric(0, "althing_apply_failures_total") == 1);
+            Polling.await("a counted failure", () -> cluster.metric(0, "althing_apply_failures_total") == 1);
 
             grantAndRevoke(cluster, http, HaltingFeature.EXHAUSTS_MEMORY);
-            ProcessCluster.awaitEnd(cluster.process(0));
+            ChildProgram.awaitExit(cluster.process(0));
             for (int restart = 0; restart < 2; restart++) {
-                cluster.start(0);
-                ProcessCluster.awaitEnd(cluster.process(0));
+                cluster.restart(0);
+                ChildProgram.awaitExit(cluster.process(0));
             }
-            cluster.environment.put(
+            cluster.withEnvironment(
                     "ALTHING_SKIP_COMMAND",
                     advice(cluster, 0, "apply_interrupted").orElseThrow());
             cluster.startAll();
             assertThat(cluster.metric(0, "althing_leases")).isZero();
 
-            var live = HttpRequest.newBuilder(URI.create(cluster.endpoint(0) + "/livez"))
+            var live = HttpRequest.newBuilder(URI.create(cluster.url(0) + "/livez"))
                     .build();
             assertThat(http.send(live, HttpResponse.BodyHandlers.ofString()).statusCode())
                     .isEqualTo(200);
             grantAndRevoke(cluster, http, HaltingFeature.HANGS);
-            ProcessCluster.await("a stuck member", () -> cluster.metric(0, "althing_apply_stuck") == 1);
+            Polling.await("a stuck member", () -> cluster.metric(0, "althing_apply_stuck") == 1);
             assertThat(http.send(live, HttpResponse.BodyHandlers.ofString()).statusCode())
                     .isEqualTo(503);
             assertThat(advice(cluster, 0, "apply_stuck").orElseThrow()).endsWith(":200:d");

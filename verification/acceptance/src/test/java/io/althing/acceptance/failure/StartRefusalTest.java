@@ -2,7 +2,8 @@ package io.althing.acceptance.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,6 +11,7 @@ import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,8 +28,8 @@ class StartRefusalTest {
 
     private void assertRefuses(List<String> flags, int exitCode, String text) throws IOException {
         Path log = root.resolve("refusal-" + flags.hashCode() + ".log");
-        Process process = ProcessCluster.launch(log, flags);
-        assertThat(ProcessCluster.awaitEnd(process)).as(Files.readString(log)).isEqualTo(exitCode);
+        Process process = TestCluster.launch(log, flags);
+        assertThat(ChildProgram.awaitExit(process)).as(Files.readString(log)).isEqualTo(exitCode);
         List<String> lines = Files.readAllLines(log).stream()
                 .filter(line -> line.startsWith("althing: "))
                 .toList();
@@ -37,7 +39,7 @@ class StartRefusalTest {
 
     @Test
     void aUsedPortIsNamed() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(root, 1);
+        try (TestCluster cluster = TestCluster.ofProcesses(root, 1);
                 ServerSocket taken = new ServerSocket(cluster.peerPort(0), 1, InetAddress.getByName("127.0.0.1"))) {
             assertThat(taken.isBound()).isTrue();
             assertRefuses(cluster.flags(0), REFUSED, "cannot listen for peers on 127.0.0.1:" + cluster.peerPort(0));
@@ -47,10 +49,11 @@ class StartRefusalTest {
     @Test
     void anUnusableTemporaryDirectoryIsNamed() throws Exception {
         Path file = Files.createFile(root.resolve("no-directory"));
-        try (ProcessCluster cluster = new ProcessCluster(root, 1)) {
-            ProcessBuilder builder = programAsBuilt().serve(cluster.log(0), cluster.flags(0));
-            builder.environment().put("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + file);
-            assertThat(ProcessCluster.awaitEnd(builder.start())).isEqualTo(FAILED);
+        try (TestCluster cluster = TestCluster.ofProcesses(root, 1)) {
+            ChildProgram member = programAsBuilt()
+                    .serve(cluster.log(0), cluster.flags(0))
+                    .environment("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + file);
+            assertThat(member.run().exitCode()).isEqualTo(FAILED);
             assertThat(Files.readString(cluster.log(0)))
                     .contains("althing: the store's native library cannot be loaded through " + file)
                     .contains("-Djava.io.tmpdir=DIR names another directory")
@@ -76,13 +79,12 @@ class StartRefusalTest {
 
     @Test
     void filesOfAnotherClusterAndDamagedFilesAreRefused() throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(root, 1).startAll()) {
+        try (TestCluster cluster = TestCluster.ofProcesses(root, 1).startAll()) {
             assertThat(cluster.stop(0)).isZero();
-            String token = cluster.token;
-            cluster.token = "another";
-            assertRefuses(cluster.flags(0), REFUSED, "belongs to cluster");
 
-            cluster.token = token;
+            List<String> flags = new ArrayList<>(cluster.flags(0));
+            flags.set(flags.indexOf("--initial-cluster-token") + 1, "another");
+            assertRefuses(flags, REFUSED, "belongs to cluster");
             Path segment;
             try (Stream<Path> files = Files.list(cluster.directory(0).resolve("journal"))) {
                 segment = files.filter(file -> file.toString().endsWith(".journal"))

@@ -2,8 +2,9 @@ package io.althing.acceptance.failure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.ProcessCluster;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -70,7 +71,7 @@ class ZooKeeperCrashTest {
         List<InetSocketAddress> servers = IntStream.range(0, 3)
                 .mapToObj(i -> new InetSocketAddress("127.0.0.1" + i, port))
                 .toList();
-        try (ProcessCluster cluster = new ProcessCluster(
+        try (TestCluster cluster = TestCluster.ofProcesses(
                                 root,
                                 servers.size(),
                                 "--protocols=zookeeper",
@@ -78,7 +79,7 @@ class ZooKeeperCrashTest {
                         .startAll();
                 ZooKeeper client = client(servers, cluster.leader(), _ -> {});
                 CuratorFramework curator = curator(servers, cluster.leader())) {
-            ProcessCluster.await("a session", () -> exists(client, "/"));
+            Polling.await("a session", () -> exists(client, "/"));
             client.create("/owned", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
             Stat owned = client.exists("/owned", false);
             client.exists("/watched", events::add);
@@ -89,7 +90,7 @@ class ZooKeeperCrashTest {
             curator.checkExists().usingWatcher((Watcher) events::add).forPath("/watched");
 
             cluster.kill(cluster.leader());
-            ProcessCluster.await("the client continues", () -> exists(client, "/owned"));
+            Polling.await("the client continues", () -> exists(client, "/owned"));
 
             assertThat(client.getSessionId()).isEqualTo(owned.getEphemeralOwner());
             assertThat(client.exists("/owned", false)).isEqualTo(owned);

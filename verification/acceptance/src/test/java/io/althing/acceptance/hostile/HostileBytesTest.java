@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.TestCluster;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -44,7 +44,7 @@ class HostileBytesTest {
     @TempDir
     static Path root;
 
-    private static ProcessCluster cluster;
+    private static TestCluster cluster;
     private static ManagedChannel client;
     private static StatusResponse before;
     private static long wrote;
@@ -52,9 +52,9 @@ class HostileBytesTest {
     @BeforeAll
     static void start() throws IOException {
         // An election timeout so long that a busy machine causes no elections.
-        cluster = new ProcessCluster(root, 3, "--election-timeout=4000");
-        cluster.start(0);
-        cluster.start(1);
+        cluster = TestCluster.ofProcesses(root, 3, "--election-timeout=4000");
+        cluster.restart(0);
+        cluster.restart(1);
         cluster.awaitServing(0);
         cluster.awaitServing(1);
         client = Requests.connect(cluster.clientPort(0));

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import io.althing.acceptance.MetricsScrape;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.TestCluster;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.PutRequest;
@@ -60,14 +60,14 @@ class HostileClientTest {
     @TempDir
     static Path root;
 
-    private static ProcessCluster cluster;
+    private static TestCluster cluster;
     private static ManagedChannel client;
     private static long term;
     private static int wrote;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new ProcessCluster(root, 1).startAll();
+        cluster = TestCluster.ofProcesses(root, 1).startAll();
         client = Requests.connect(cluster.clientPort(0));
         term = term();
     }

@@ -9,8 +9,9 @@ import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import io.althing.acceptance.MetricsScrape;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.AuthDisableRequest;
 import io.etcd.jetcd.api.AuthEnableRequest;
 import io.etcd.jetcd.api.AuthGrpc;
@@ -64,9 +65,9 @@ class HostileLoadTest {
     Path root;
 
     /// One member, for tests that leave nothing behind.
-    private static ProcessCluster shared;
+    private static TestCluster shared;
 
-    private ProcessCluster cluster = shared;
+    private TestCluster cluster = shared;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     private static byte[] greeting() {
@@ -78,8 +79,8 @@ class HostileLoadTest {
 
     @BeforeAll
     static void startShared() throws IOException {
-        shared = new ProcessCluster(sharedRoot, 1, "--bcrypt-cost=4");
-        shared.jvmOptions.add(HEAP);
+        shared = TestCluster.ofProcesses(sharedRoot, 1, "--bcrypt-cost=4");
+        shared.withJvmOptions(HEAP);
         shared.startAll();
     }
 
@@ -159,16 +160,15 @@ class HostileLoadTest {
                 stream.onNext(watch(j % 2 == 0 ? "good" : "key " + i + " " + j));
             }
         }
-        ProcessCluster.await(
-                "all have a response", () -> answers.created.get() + answers.refused.get() == streams * each);
+        Polling.await("all have a response", () -> answers.created.get() + answers.refused.get() == streams * each);
         assertThat(answers.reasons).containsOnlyKeys("althing: too many watchers on this member; it needs more memory");
         assertThat(answers.created.get()).isGreaterThan(15_000);
         otherClientsAreServed(good);
         attacker.shutdownNow();
-        ProcessCluster.await("all watchers are closed", () -> scrape().value("etcd_debugging_mvcc_watcher_total") == 0);
+        Polling.await("all watchers are closed", () -> scrape().value("etcd_debugging_mvcc_watcher_total") == 0);
         Answers later = new Answers();
         WatchGrpc.newStub(good).watch(later).onNext(watch("good"));
-        ProcessCluster.await("one is created again", () -> later.created.get() == 1);
+        Polling.await("one is created again", () -> later.created.get() == 1);
         otherClientsAreServed(good);
     }
 
@@ -211,8 +211,8 @@ class HostileLoadTest {
     @Test
     @Tag("thorough")
     void leasesAreLimited() throws IOException {
-        cluster = new ProcessCluster(root, 1);
-        cluster.jvmOptions.add(HEAP);
+        cluster = TestCluster.ofProcesses(root, 1);
+        cluster.withJvmOptions(HEAP);
         cluster.startAll();
         ManagedChannel good = connect();
         ManagedChannel attacker = connect();
@@ -234,14 +234,13 @@ class HostileLoadTest {
         double before = scrape().value("etcd_debugging_lease_revoked_total");
         assertThat(flood(count, 2_000, () -> grant(attacker, 1))).containsOnlyKeys("");
         otherClientsAreServed(good);
-        ProcessCluster.await(
-                "all have expired", () -> scrape().value("etcd_debugging_lease_revoked_total") == before + count);
+        Polling.await("all have expired", () -> scrape().value("etcd_debugging_lease_revoked_total") == before + count);
         otherClientsAreServed(good);
     }
 
     @Test
     void writesWithoutAMajorityAreRefusedWhenTooManyWait() throws IOException {
-        cluster = new ProcessCluster(root, 2).startAll();
+        cluster = TestCluster.ofProcesses(root, 2).startAll();
         cluster.kill(1);
         ManagedChannel attacker = connect();
         PutRequest large = PutRequest.newBuilder()
@@ -253,7 +252,7 @@ class HostileLoadTest {
         assertThat(outcomes)
                 .containsKey("RESOURCE_EXHAUSTED: etcdserver: too many requests")
                 .doesNotContainKey("");
-        cluster.start(1);
+        cluster.restart(1);
         cluster.awaitServing(1);
         otherClientsAreServed(connect());
     }
@@ -281,7 +280,7 @@ class HostileLoadTest {
                 connection.close();
             }
         }
-        ProcessCluster.await("connections are accepted again", () -> {
+        Polling.await("connections are accepted again", () -> {
             try (RawConnection again = new RawConnection("127.0.0.7", port)) {
                 return again.send(GREETING).isGreeted();
             } catch (IOException e) {
@@ -331,13 +330,13 @@ class HostileLoadTest {
                         .isEqualTo("etcdserver: authentication failed, invalid user ID or password");
             }
             // The delay doubles with each failure, so soon an attempt comes too early.
-            ProcessCluster.await(
+            Polling.await(
                     "too many guesses",
                     () -> login(channel, user, "guess").getCode() == Status.Code.RESOURCE_EXHAUSTED);
         }
         String answer = loginByGateway("127.0.0.9");
         assertThat(answer).startsWith("HTTP/1.1 200").contains("\"token\":");
-        ProcessCluster.await(
+        Polling.await(
                 "the right password is accepted after the delay",
                 () -> login(channel, "root", "secret").isOk());
         Metadata token = new Metadata();
@@ -364,15 +363,15 @@ class HostileLoadTest {
         for (int i = 0; i < count; i++) {
             stream.onNext(watch("key"));
         }
-        ProcessCluster.await("all have a response", () -> answers.created.get() + answers.refused.get() == count);
+        Polling.await("all have a response", () -> answers.created.get() + answers.refused.get() == count);
         return answers;
     }
 
     @Test
     @Tag("thorough")
     void aUserWithoutLimitsLeavesWatchersForOthers() throws IOException {
-        cluster = new ProcessCluster(root, 1, "--bcrypt-cost=4");
-        cluster.jvmOptions.add(HEAP);
+        cluster = TestCluster.ofProcesses(root, 1, "--bcrypt-cost=4");
+        cluster.withJvmOptions(HEAP);
         cluster.startAll();
         var auth = Requests.of(AuthGrpc.newBlockingStub(connect()));
         for (String user : List.of("root", "eve")) {

@@ -3,8 +3,9 @@ package io.althing.acceptance.hostile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.althing.acceptance.ProcessCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.Polling;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
@@ -62,15 +63,15 @@ class HugeRangeTest {
     @TempDir
     static Path root;
 
-    private static ProcessCluster cluster;
+    private static TestCluster cluster;
     private static ManagedChannel client;
     private static int turns;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new ProcessCluster(root, 1);
+        cluster = TestCluster.ofProcesses(root, 1);
         // The limits depend on the heap, so a small one needs less data.
-        cluster.jvmOptions.add("-Xmx128m");
+        cluster.withJvmOptions("-Xmx128m");
         cluster.startAll();
         client = Requests.connect(cluster.clientPort(0));
         Random random = new Random(7);
@@ -110,8 +111,7 @@ class HugeRangeTest {
     }
 
     private static void awaitMemoryReleased() {
-        ProcessCluster.await(
-                "no memory is reserved for responses", () -> cluster.metric(0, "althing_answer_bytes") == 0);
+        Polling.await("no memory is reserved for responses", () -> cluster.metric(0, "althing_answer_bytes") == 0);
     }
 
     /// Sends a request on its own connection; returns "answered", or the error.
@@ -129,7 +129,7 @@ class HugeRangeTest {
     private static String viaGateway() throws Exception {
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpResponse<String> answer = http.send(
-                    HttpRequest.newBuilder(URI.create(cluster.endpoint(0) + "/v3/kv/range"))
+                    HttpRequest.newBuilder(URI.create(cluster.url(0) + "/v3/kv/range"))
                             // "huge/" to "huge0"
                             .POST(HttpRequest.BodyPublishers.ofString(
                                     "{\"key\":\"aHVnZS8=\",\"range_end\":\"aHVnZTA=\",\"limit\":12}"))

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.althing.acceptance.Cluster;
 import io.althing.acceptance.EtcdProcess;
-import io.althing.acceptance.LocalCluster;
 import io.althing.acceptance.Requests;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ForeignPrograms;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.KVGrpc;
@@ -33,7 +33,7 @@ class InvalidRequestTest {
     @TempDir
     static Path root;
 
-    private static Cluster cluster;
+    private static TestCluster cluster;
     private static EtcdProcess etcdProcess;
     private static ManagedChannel leader;
     private static ManagedChannel follower;
@@ -41,12 +41,12 @@ class InvalidRequestTest {
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = new LocalCluster(3);
+        cluster = TestCluster.start(3);
         int leading = cluster.leader();
         leader = Requests.connect(cluster.clientPort(leading));
         follower = Requests.connect(cluster.clientPort((leading + 1) % 3));
         prepare(leader);
-        if (EtcdProcess.isOnPath("etcd")) {
+        if (ForeignPrograms.lookUp("etcd").isPresent()) {
             etcdProcess = EtcdProcess.start(root);
             etcd = Requests.connect(etcdProcess.clientPort());
             prepare(etcd);

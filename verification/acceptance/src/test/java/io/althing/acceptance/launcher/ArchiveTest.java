@@ -2,16 +2,17 @@ package io.althing.acceptance.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,13 +52,12 @@ class ArchiveTest {
     }
 
     private String output(Path folder, String... command) throws Exception {
-        ProcessBuilder builder =
-                new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
-        builder.environment().putAll(environment());
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        process.waitFor();
-        return output;
+        return ChildProgram.of(command)
+                .in(folder)
+                .environment(environment())
+                .limit(Duration.ofMinutes(10))
+                .run()
+                .output();
     }
 
     private Path unpacked() throws Exception {

@@ -2,10 +2,10 @@ package io.althing.acceptance.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.Cluster;
 import io.althing.acceptance.Etcdctl;
-import io.althing.acceptance.LocalCluster;
-import io.althing.acceptance.ProcessCluster;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -26,11 +26,11 @@ class CtlTest {
     @TempDir
     private static Path root;
 
-    private static Cluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() {
-        cluster = new LocalCluster(1);
+        cluster = TestCluster.start(1);
     }
 
     @AfterAll
@@ -39,13 +39,12 @@ class CtlTest {
     }
 
     /// The program that the launcher starts, with the libraries of a client only.
-    private ProcessBuilder ctl(String... arguments) throws IOException {
-        List<String> all = ServerProgram.ofProperty().ctlCommand();
-        all.addAll(List.of(arguments));
-        ProcessBuilder builder = ServerProgram.shortLived(new ProcessBuilder(all).redirectErrorStream(true));
-        builder.environment().put("ALTHING_ENDPOINTS", cluster.endpoint(0));
-        builder.environment().put("LC_ALL", "C.UTF-8");
-        return builder;
+    private ChildProgram ctl(String... arguments) throws IOException {
+        return ChildProgram.of(ServerProgram.ofProperty().ctlCommand())
+                .arguments(arguments)
+                .shortLived()
+                .environment("ALTHING_ENDPOINTS", cluster.url(0))
+                .environment("LC_ALL", "C.UTF-8");
     }
 
     private static String output(Process process) throws IOException {
@@ -55,23 +54,23 @@ class CtlTest {
     @Test
     void pipesKeepBytesAndExitCodesShowTheOutcome() throws IOException {
         byte[] bytes = {0, (byte) 0xff, '\n', 'x'};
-        Process put = ctl("put", "Schlüssel", "-").start();
+        Process put = ctl("put", "Schlüssel", "-").startPiped();
         try (OutputStream in = put.getOutputStream()) {
             in.write(bytes);
         }
         assertThat(output(put)).startsWith("written at revision ");
-        assertThat(ServerProgram.awaitEnd(put)).isZero();
-        Process get = ctl("get", "Schlüssel", "--raw").start();
+        assertThat(ChildProgram.awaitExit(put)).isZero();
+        Process get = ctl("get", "Schlüssel", "--raw").startPiped();
         assertThat(get.getInputStream().readAllBytes()).isEqualTo(bytes);
-        assertThat(ServerProgram.awaitEnd(get)).isZero();
-        Process missing = ctl("get", "nothing").start();
+        assertThat(ChildProgram.awaitExit(get)).isZero();
+        Process missing = ctl("get", "nothing").startPiped();
         assertThat(output(missing))
                 .isEqualTo("althing: there is no key 'nothing'; `althing ctl ls` shows what there is\n");
-        assertThat(ServerProgram.awaitEnd(missing)).isEqualTo(1);
-        Process all = ctl("del", "--prefix", "").start();
+        assertThat(ChildProgram.awaitExit(missing)).isEqualTo(1);
+        Process all = ctl("del", "--prefix", "").startPiped();
         all.getOutputStream().close();
         assertThat(output(all)).contains("there is no terminal to ask at");
-        assertThat(ServerProgram.awaitEnd(all)).isEqualTo(2);
+        assertThat(ChildProgram.awaitExit(all)).isEqualTo(2);
     }
 
     @Test
@@ -88,26 +87,26 @@ class CtlTest {
                 put never x
 
                 """;
-        Etcdctl etcdctl = new Etcdctl(List.of(cluster.endpoint(0)));
+        Etcdctl etcdctl = new Etcdctl(List.of(cluster.url(0)));
         etcdctl.run("put", "same/1", "a b");
         etcdctl.run("put", "same/2", "line\ttab");
-        Process ctl = ctl("txn").start();
+        Process ctl = ctl("txn").startPiped();
         try (OutputStream in = ctl.getOutputStream()) {
             in.write(script.getBytes(StandardCharsets.UTF_8));
         }
         String answer = output(ctl);
         assertThat(answer).startsWith("SUCCESS\n\nsame/1\na b\nsame/2\n").isEqualTo(etcdctl.runWith(script, "txn"));
-        assertThat(ServerProgram.awaitEnd(ctl)).isZero();
+        assertThat(ChildProgram.awaitExit(ctl)).isZero();
     }
 
     @Test
     void anUnreachableClusterIsReportedInOneLine() throws IOException {
         Process lost = ctl("get", "k", "--endpoints", "unreachable.invalid:2379", "--timeout", "2")
-                .start();
+                .startPiped();
         String said = output(lost);
         assertThat(said).startsWith("althing: ").contains("unreachable.invalid").contains("--endpoints");
         assertThat(said.lines()).hasSize(1);
-        assertThat(ServerProgram.awaitEnd(lost)).isEqualTo(1);
+        assertThat(ChildProgram.awaitExit(lost)).isEqualTo(1);
     }
 
     @Test
@@ -115,17 +114,17 @@ class CtlTest {
         Path pid = root.resolve("pid");
         String script = "echo $$ > " + pid + ".part; mv " + pid + ".part " + pid + "; exec sleep 600";
         Process lock =
-                ctl("lock", "job", "--ttl", "60", "--", "sh", "-c", script).start();
-        ProcessCluster.await("the command runs", () -> Files.exists(pid));
+                ctl("lock", "job", "--ttl", "60", "--", "sh", "-c", script).startPiped();
+        Polling.await("the command runs", () -> Files.exists(pid));
         ProcessHandle command =
                 ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
         assertThat(command.isAlive()).isTrue();
         lock.destroy();
         assertThat(lock.waitFor(30, TimeUnit.SECONDS)).isTrue();
         assertThat(command.isAlive()).isFalse();
-        Process next = ctl("lock", "job", "--wait", "0", "--", "true").start();
+        Process next = ctl("lock", "job", "--wait", "0", "--", "true").startPiped();
         assertThat(output(next)).isEmpty();
-        assertThat(ServerProgram.awaitEnd(next))
+        assertThat(ChildProgram.awaitExit(next))
                 .as("not held for the rest of the 60 s")
                 .isZero();
     }

@@ -2,15 +2,14 @@ package io.althing.acceptance.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.acceptance.Cluster;
-import io.althing.acceptance.LocalCluster;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class ExampleTest {
     private static final Path JAR = LauncherTest.CHECKOUT.resolve("examples/target/examples/examples.jar");
 
-    private Cluster cluster;
+    private TestCluster cluster;
 
     private record Ended(int code, String output) {}
 
@@ -33,7 +32,7 @@ class ExampleTest {
     void start() throws IOException {
         // The build that runs this test has built them; the launcher need not do it again.
         Files.setLastModifiedTime(JAR, FileTime.from(Instant.now()));
-        cluster = new LocalCluster(1);
+        cluster = TestCluster.start(1);
     }
 
     @AfterEach
@@ -42,22 +41,19 @@ class ExampleTest {
     }
 
     private static Ended example(String... words) throws IOException, InterruptedException {
-        List<String> command =
-                new ArrayList<>(List.of(LauncherTest.CHECKOUT.resolve("althing").toString(), "example"));
-        command.addAll(List.of(words));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        // It runs for seconds.
-        builder.environment().put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
-        Process process = builder.start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Ended(process.waitFor(), output);
+        ChildProgram.Result result = ChildProgram.of(LauncherTest.CHECKOUT.resolve("althing"), "example")
+                .arguments(words)
+                // It runs for seconds.
+                .environment("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1")
+                .limit(Duration.ofMinutes(10))
+                .run();
+        return new Ended(result.exitCode(), result.output());
     }
 
     /// The `examples` module tests what each of them does.
     @Test
     void anExampleRunsByItsName() throws Exception {
-        Ended ended = example("numbers", cluster.endpoint(0).replaceFirst("^http://", ""));
+        Ended ended = example("numbers", cluster.url(0).replaceFirst("^http://", ""));
         assertThat(ended.code()).as(ended.output()).isZero();
         assertThat(ended.output()).containsPattern("(?s)1000 different ones.*1000 different ones");
     }

@@ -2,10 +2,11 @@ package io.althing.acceptance.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -104,14 +105,13 @@ class ExternalProjectTest {
         if (System.getProperty("maven.settings").equals("offline=true")) {
             maven.add("--offline");
         }
-        ProcessBuilder builder =
-                new ProcessBuilder(maven).directory(program.toFile()).redirectErrorStream(true);
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
-        return output;
+        return ChildProgram.of(maven)
+                .in(program)
+                .environment("JAVA_HOME", System.getProperty("java.home"))
+                .environment("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
+                .limit(Duration.ofMinutes(10))
+                .run()
+                .orThrow();
     }
 
     @Test

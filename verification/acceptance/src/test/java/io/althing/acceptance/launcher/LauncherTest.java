@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.althing.acceptance.ProcessCluster;
 import io.althing.server.CtlRunner;
+import io.althing.testkit.MemberPages;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -51,24 +53,16 @@ class LauncherTest {
     }
 
     private Ended program(Path program, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(program.toString()));
-        command.addAll(List.of(arguments));
-        Path out = Files.createTempFile(root, "out", "");
-        Path error = Files.createTempFile(root, "error", "");
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(root.toFile())
-                .redirectOutput(out.toFile())
-                .redirectError(error.toFile());
-        builder.environment().putAll(LauncherPorts.SHORT_LIVED);
-        // Neither the contexts nor the last cluster of the user who runs the tests.
-        builder.environment().put("XDG_CONFIG_HOME", root.toString());
-        builder.environment().put("XDG_STATE_HOME", root.toString());
-        Process process = builder.start();
-        if (!process.waitFor(120, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-            throw new AssertionError(command + " did not end: " + Files.readString(error));
-        }
-        return new Ended(process.exitValue(), Files.readString(out), Files.readString(error));
+        ChildProgram.Result result = ChildProgram.of(program, arguments)
+                .in(root)
+                .separateErrors()
+                .environment(LauncherPorts.SHORT_LIVED)
+                // Neither the contexts nor the last cluster of the user who runs the tests.
+                .environment("XDG_CONFIG_HOME", root.toString())
+                .environment("XDG_STATE_HOME", root.toString())
+                .limit(Duration.ofMinutes(2))
+                .run();
+        return new Ended(result.exitCode(), result.output(), result.errors());
     }
 
     @Test
@@ -102,7 +96,7 @@ class LauncherTest {
         assertThat(demo.exitCode()).isEqualTo(1);
         assertThat(demo.error()).contains("port 2379, needed by m1, is taken by the cluster in " + data);
 
-        Process bystander = new ProcessBuilder("sleep", "600").start();
+        Process bystander = ChildProgram.of("sleep", "600").startPiped();
         try {
             // A recorded pid that another process has by now is left alone.
             String member = Files.readString(data.resolve("m2.pid"), StandardCharsets.UTF_8)
@@ -137,10 +131,10 @@ class LauncherTest {
                         "grouplist=127.0.0.1:8091;127.0.0.1:18091;127.0.0.1:28091\n",
                         "namesrvAddr=127.0.0.1:9876;127.0.0.1:19876;127.0.0.1:29876\n",
                         "endpoints 127.0.0.1:8081;127.0.0.1:18081;127.0.0.1:28081\n");
-        ProcessCluster.await(
+        Polling.await(
                 "Apollo's clients learn of all members",
                 () -> Stream.of(":8080/", ":18080/", ":28080/")
-                        .allMatch(ProcessCluster.page("http://127.0.0.1:18080", "/services/config")::contains));
+                        .allMatch(MemberPages.page("http://127.0.0.1:18080", "/services/config")::contains));
 
         assertThat(launcher("stop", "m1", "--kill", "--data", data.toString()).exitCode())
                 .isZero();
@@ -150,12 +144,12 @@ class LauncherTest {
             new Socket("127.0.0.1", 10_000 + port).close();
             new Socket("127.0.0.1", 20_000 + port).close();
         }
-        ProcessCluster.await(
+        Polling.await(
                 "Consul's API serves without m1",
-                () -> ProcessCluster.page("http://127.0.0.1:28500", "/v1/catalog/services?consistent")
+                () -> MemberPages.page("http://127.0.0.1:28500", "/v1/catalog/services?consistent")
                         .startsWith("{"));
-        ProcessCluster.await("Apollo's clients are not sent to m1", () -> {
-            String services = ProcessCluster.page("http://127.0.0.1:18080", "/services/config");
+        Polling.await("Apollo's clients are not sent to m1", () -> {
+            String services = MemberPages.page("http://127.0.0.1:18080", "/services/config");
             return services.contains(":28080/") && !services.contains(":8080/");
         });
     }
@@ -218,18 +212,17 @@ class LauncherTest {
         assertThat(misspelt.error()).contains("unknown flag --nmae; did you mean name?");
 
         Path log = root.resolve("etcd.log");
-        ProcessBuilder builder = new ProcessBuilder(etcd.toString())
-                .directory(root.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        builder.environment().putAll(LauncherPorts.SHORT_LIVED);
-        Process member = builder.start();
+        Process member = ChildProgram.of(etcd)
+                .in(root)
+                .logTo(log)
+                .environment(LauncherPorts.SHORT_LIVED)
+                .start()
+                .process();
         try {
-            ProcessCluster.await(
+            Polling.await(
                     "etcd's usual port serves",
-                    () -> ProcessCluster.page("http://127.0.0.1:2379", "/health")
-                            .contains("\"true\""));
-            ProcessCluster.await(
+                    () -> MemberPages.page("http://127.0.0.1:2379", "/health").contains("\"true\""));
+            Polling.await(
                     "the log has etcd's text",
                     () -> contentOf(log.toFile()).contains("ready to serve client requests"));
             assertThat(root.resolve("default.etcd")).isDirectory();

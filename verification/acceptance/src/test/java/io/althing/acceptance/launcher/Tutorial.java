@@ -2,14 +2,15 @@ package io.althing.acceptance.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -67,13 +68,12 @@ final class Tutorial {
     /// @return the number of commands
     static int follow(Path page, Path folder, Map<String, String> environment) throws Exception {
         List<Step> steps = steps(page);
-        ProcessBuilder builder = new ProcessBuilder("bash", "-c", script(steps));
-        builder.environment().putAll(environment);
-        Process shell = builder.directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("shell").toFile())
-                .start();
-        assertThat(shell.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES)).isTrue();
+        ChildProgram.Result shell = ChildProgram.of("bash", "-c", script(steps))
+                .in(folder)
+                .environment(environment)
+                .logTo(folder.resolve("shell"))
+                .limit(Duration.ofMinutes(LIMIT_MINUTES))
+                .run();
 
         for (int i = 0; i < steps.size(); i++) {
             Path file = folder.resolve("out-" + i);
@@ -85,7 +85,7 @@ final class Tutorial {
                         .isTrue();
             }
         }
-        assertThat(shell.exitValue()).isZero();
+        assertThat(shell.exitCode()).isZero();
         return steps.size();
     }
 }

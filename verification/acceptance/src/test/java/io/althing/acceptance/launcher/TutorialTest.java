@@ -1,9 +1,10 @@
 package io.althing.acceptance.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.althing.acceptance.Etcdctl;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ForeignPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -22,19 +23,14 @@ class TutorialTest {
     @AfterEach
     void stopLauncherClusters() throws Exception {
         if (Files.exists(root.resolve(".althing"))) {
-            new ProcessBuilder("./althing", "down", "--erase")
-                    .directory(root.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start()
-                    .waitFor();
+            ChildProgram.of("./althing", "down", "--erase").in(root).run();
         }
     }
 
     @Test
     void theCommandsOfThePageWork() throws Exception {
         Etcdctl.assumeInstalled();
-        assumeTrue(new ProcessBuilder("sh", "-c", "command -v curl").start().waitFor() == 0, "needs curl");
+        ForeignPrograms.find("curl");
         Files.createSymbolicLink(root.resolve("althing"), LauncherTest.CHECKOUT.resolve("althing"));
         assertThat(Tutorial.follow(PAGE, root, LauncherPorts.SHORT_LIVED)).isGreaterThan(15);
     }

@@ -5,10 +5,10 @@ import io.althing.agent.node.NodeOptions;
 import io.althing.cli.Cli;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.config.UsageException;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,8 +47,10 @@ final class CommandSyntax {
     private final List<String> testClasses;
 
     CommandSyntax() throws IOException {
-        Process help = new ProcessBuilder(Page.CHECKOUT.resolve("althing").toString(), "help").start();
-        launcherHelp = new String(help.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        launcherHelp = ChildProgram.of(Page.CHECKOUT.resolve("althing"), "help")
+                .separateErrors()
+                .run()
+                .output();
         testClasses = Page.files("Test.java").stream()
                 .map(file -> file.getFileName().toString().replace(".java", ""))
                 .toList();

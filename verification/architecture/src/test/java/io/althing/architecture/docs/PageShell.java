@@ -3,6 +3,7 @@ package io.althing.architecture.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.architecture.docs.PageCommands.Command;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -17,11 +18,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -126,11 +127,11 @@ final class PageShell {
             script.append("{ %s\n} </dev/null >\"$TEST_FILES/%d.out\" 2>&1; echo $? >\"$TEST_FILES/%2$d.code\"\n"
                     .formatted(member.withRealPorts(commands.get(i).text().replace("bin/althing", "./althing")), i));
         }
-        ProcessBuilder builder = new ProcessBuilder(
+        ChildProgram shell = ChildProgram.of(
                 "bash", Files.writeString(files.resolve("script"), script).toString());
-        Map<String, String> environment = builder.environment();
-        environment.keySet().retainAll(List.of("PATH", "PYTHONPATH", "NODE_PATH"));
-        environment.putAll(Map.of(
+        shell.withoutEnvironment(
+                name -> !List.of("PATH", "PYTHONPATH", "NODE_PATH").contains(name));
+        shell.environment(Map.of(
                 "TEST_JAVA", ProcessHandle.current().info().command().orElseThrow(),
                 "TEST_FILES", files.toString(),
                 "TEST_PORT", Integer.toString(port),
@@ -139,18 +140,10 @@ final class PageShell {
                 "LC_ALL", "C.UTF-8",
                 "ALTHING_PASSWORD", Ctl.PASSWORD));
         for (String variable : List.of("ALTHING_ENDPOINTS", "ETCDCTL_ENDPOINTS")) {
-            environment.put(variable, member.withRealPorts("127.0.0.1:2379"));
+            shell.environment(variable, member.withRealPorts("127.0.0.1:2379"));
         }
-        environment.put("CONSUL_HTTP_ADDR", member.withRealPorts("127.0.0.1:8500"));
-        Process shell = builder.directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(files.resolve("shell").toFile())
-                .start();
-        if (!shell.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
-            List<ProcessHandle> started = shell.descendants().toList();
-            shell.destroyForcibly();
-            started.forEach(ProcessHandle::destroyForcibly);
-        }
+        shell.environment("CONSUL_HTTP_ADDR", member.withRealPorts("127.0.0.1:8500"));
+        shell.in(folder).logTo(files.resolve("shell")).start().killAfter(Duration.ofSeconds(SECONDS_MAX));
         assertThat(read("shell")).as("errors of the shell").isEmpty();
     }
 

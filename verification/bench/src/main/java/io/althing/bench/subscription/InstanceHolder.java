@@ -2,8 +2,8 @@ package io.althing.bench.subscription;
 
 import io.althing.client.Althing;
 import io.althing.client.discovery.InstanceOptions;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -20,20 +20,18 @@ public final class InstanceHolder {
     }
 
     static Process start(List<String> endpoints, int services, int instances, Duration ttl) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        InstanceHolder.class.getName(),
+        return ChildProgram.java(
+                        InstanceHolder.class,
                         String.join(",", endpoints),
                         Integer.toString(services),
                         Integer.toString(instances),
                         ttl.toString())
-                .inheritIO()
-                .start();
+                .jvmOptions(
+                        "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow",
+                        "-XX:+UseSerialGC")
+                .inheritErrors()
+                .startPiped();
     }
 
     /// @param arguments as in [#start]

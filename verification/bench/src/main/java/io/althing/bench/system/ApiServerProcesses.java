@@ -1,6 +1,7 @@
 package io.althing.bench.system;
 
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ public record ApiServerProcesses(BenchCluster processes, int port, String token)
         Files.writeString(folder.resolve("tokens"), token + ",admin,admin,system:masters\n");
         Files.writeString(folder.resolve("key"), privateKey());
         BenchCluster processes = etcd.start(folder, 1);
-        var server = new ProcessBuilder(
+        var server = ChildProgram.of(
                 "kube-apiserver",
                 "--etcd-servers=http://" + processes.endpoints().getFirst(),
                 "--cert-dir=.",
@@ -45,7 +46,7 @@ public record ApiServerProcesses(BenchCluster processes, int port, String token)
                 "--token-auth-file=tokens",
                 "--service-cluster-ip-range=10.96.0.0/16");
         try {
-            processes.add("127.0.0.1:" + port, server.directory(folder.toFile()));
+            processes.add("127.0.0.1:" + port, server.in(folder));
         } catch (IOException e) {
             processes.close();
             throw new IOException(

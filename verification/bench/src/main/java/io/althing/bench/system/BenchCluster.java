@@ -3,6 +3,7 @@ package io.althing.bench.system;
 import io.althing.bench.load.BenchConnection;
 import io.althing.bench.load.LoadGenerator;
 import io.althing.bench.load.LoadProfile;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
 import java.io.Closeable;
@@ -30,7 +31,7 @@ public final class BenchCluster implements AutoCloseable {
     private final Path folder;
     private final Dial dial;
     private final Check check;
-    private final List<ProcessBuilder> members = new ArrayList<>();
+    private final List<ChildProgram> members = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
     private final List<String> endpoints = new ArrayList<>();
 
@@ -43,11 +44,11 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     /// Starts another member and writes its output to a log.
-    void add(String endpoint, ProcessBuilder member) throws IOException {
+    void add(String endpoint, ChildProgram member) throws IOException {
         endpoints.add(endpoint);
         Path log = folder.resolve("m" + endpoints.size() + ".log");
-        members.add(member.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())));
-        processes.add(member.start());
+        members.add(member.logTo(log));
+        processes.add(member.start().process());
     }
 
     /// SIGKILL: like a power failure, except that the operating system still writes its cache.
@@ -68,12 +69,8 @@ public final class BenchCluster implements AutoCloseable {
     ///
     /// @param moreFlags additional flags
     public void start(int member, String... moreFlags) throws IOException {
-        ProcessBuilder before = members.get(member);
-        List<String> command = new ArrayList<>(before.command());
-        command.addAll(List.of(moreFlags));
-        ProcessBuilder again = new ProcessBuilder(command).redirectErrorStream(true);
-        again.environment().putAll(before.environment());
-        processes.set(member, again.redirectOutput(before.redirectOutput()).start());
+        processes.set(
+                member, members.get(member).copy().arguments(moreFlags).start().process());
     }
 
     /// SIGSTOP for all members: as behind a cut network, clients get neither a response nor an error.
@@ -81,10 +78,9 @@ public final class BenchCluster implements AutoCloseable {
     /// @return lets them continue, as the end of this process does
     public Closeable pause() throws IOException {
         String pids = processes.stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
-        Process shell = new ProcessBuilder(
+        Process shell = ChildProgram.of(
                         "sh", "-c", "trap '' INT; kill -STOP " + pids + " && echo; read line; kill -CONT " + pids)
-                .redirectErrorStream(true)
-                .start();
+                .startPiped();
         if (shell.getInputStream().read() != '\n') {
             shell.getOutputStream().close();
             throw new IOException("cannot pause the processes " + pids);
@@ -101,10 +97,10 @@ public final class BenchCluster implements AutoCloseable {
         List<String> command = new ArrayList<>(member.subList(0, member.indexOf("serve")));
         command.addAll(List.of("agent", "--data-dir=" + folder.resolve("agent")));
         command.addAll(List.of(flags));
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("agent.log").toFile())
-                .start();
+        return ChildProgram.of(command)
+                .logTo(folder.resolve("agent.log"))
+                .start()
+                .process();
     }
 
     public SystemApi api() {

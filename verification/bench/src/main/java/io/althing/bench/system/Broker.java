@@ -1,6 +1,7 @@
 package io.althing.bench.system;
 
 import io.althing.bench.load.BenchOperation;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -31,7 +32,7 @@ abstract class Broker implements ComparedSystem {
     public Optional<String> unavailableReason() {
         try {
             Path file = Files.createTempFile("class-path", ".txt");
-            BuildTool.run(new ProcessBuilder(
+            BuildTool.run(ChildProgram.of(
                     "mvn",
                     "--quiet",
                     "--batch-mode",
@@ -57,13 +58,13 @@ abstract class Broker implements ComparedSystem {
     }
 
     /// @param options of the JVM, the main class, and its arguments
-    final ProcessBuilder java(List<String> options) {
+    final ChildProgram java(List<String> options) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("-cp");
         command.add(String.valueOf(classPath));
         command.addAll(options);
-        return new ProcessBuilder(command);
+        return ChildProgram.of(command);
     }
 
     final BenchCluster cluster(Path folder) {

@@ -1,10 +1,9 @@
 package io.althing.bench.system;
 
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /// Runs the tools that build or download other systems.
 final class BuildTool {
@@ -14,27 +13,15 @@ final class BuildTool {
     private BuildTool() {}
 
     /// @throws IOException if it fails; the message contains the reason
-    static void run(ProcessBuilder tool) throws IOException {
-        Path output = Files.createTempFile("build", ".log");
-        try {
-            Process process = tool.redirectErrorStream(true)
-                    .redirectOutput(output.toFile())
-                    .start();
-            boolean isDone = process.waitFor(MINUTES_MAX, TimeUnit.MINUTES);
-            process.destroyForcibly();
-            if (!isDone || process.exitValue() != 0) {
-                throw new IOException(isDone ? lastLines(output) : "not done within " + MINUTES_MAX + " minutes");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
-        } finally {
-            Files.delete(output);
+    static void run(ChildProgram tool) throws IOException {
+        ChildProgram.Result result = tool.limit(Duration.ofMinutes(MINUTES_MAX)).run();
+        if (result.exitCode() != 0) {
+            throw new IOException(lastLines(result.output()));
         }
     }
 
-    private static String lastLines(Path output) throws IOException {
-        List<String> lines = Files.readAllLines(output);
+    private static String lastLines(String output) {
+        List<String> lines = output.lines().toList();
         return String.join("; ", lines.subList(Math.max(0, lines.size() - REASON_LINES), lines.size()));
     }
 }

@@ -1,6 +1,7 @@
 package io.althing.bench.system;
 
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +109,7 @@ public final class ConfigurationServers {
         properties.forEach(property -> command.add("-D" + property));
         command.addAll(List.of("-jar", jar.toString()));
         BenchCluster cluster = InstalledServers.cluster(folder);
-        cluster.add("127.0.0.1:" + port, new ProcessBuilder(command).directory(folder.toFile()));
+        cluster.add("127.0.0.1:" + port, ChildProgram.of(command).in(folder));
         return cluster.awaitServing();
     }
 }

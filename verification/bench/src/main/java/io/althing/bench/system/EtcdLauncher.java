@@ -1,6 +1,7 @@
 package io.althing.bench.system;
 
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,10 +58,9 @@ final class EtcdLauncher {
     }
 
     /// With the environment of Althing's launcher, which has no effect on etcd.
-    private static ProcessBuilder process(List<String> command) {
-        var process = new ProcessBuilder(command);
-        process.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
-        return process;
+    private static ChildProgram process(List<String> command) {
+        return ChildProgram.of(command)
+                .environment("MALLOC_ARENA_MAX", System.getenv().getOrDefault("MALLOC_ARENA_MAX", "2"));
     }
 
     private String endpoint(int member) {

@@ -1,5 +1,6 @@
 package io.althing.bench.system;
 
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -11,10 +12,10 @@ public final class GoBuild {
     /// @param program the output file
     /// @throws IOException if the build fails; the message contains the reason
     public static void build(Path source, Path program) throws IOException {
-        ProcessBuilder go = new ProcessBuilder("go", "build", "-mod=readonly", "-o", program.toString(), ".")
-                .directory(source.toFile());
+        ChildProgram go = ChildProgram.of("go", "build", "-mod=readonly", "-o", program.toString(), ".")
+                .in(source);
         // Without this, go would download another version of itself when go.mod requires one.
-        go.environment().put("GOTOOLCHAIN", "local");
+        go.environment("GOTOOLCHAIN", "local");
         BuildTool.run(go);
     }
 }

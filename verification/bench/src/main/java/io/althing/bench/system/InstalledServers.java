@@ -1,16 +1,14 @@
 package io.althing.bench.system;
 
 import io.althing.testkit.FreePorts;
-import java.io.File;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Finds servers on the path, and starts those that no workload of a [ComparedSystem] fits.
 public final class InstalledServers {
@@ -22,11 +20,7 @@ public final class InstalledServers {
     ///
     /// @throws IOException if none is
     public static Path find(String... names) throws IOException {
-        String[] folders = System.getenv().getOrDefault("PATH", "").split(File.pathSeparator);
-        return Stream.of(names)
-                .flatMap(name -> Stream.of(folders).map(folder -> Path.of(folder, name)))
-                .filter(Files::isExecutable)
-                .findFirst()
+        return ForeignPrograms.lookUp(names)
                 .orElseThrow(() -> new IOException(String.join(" or ", names) + " is not on the path: install it"));
     }
 
@@ -37,8 +31,8 @@ public final class InstalledServers {
 
     /// Returns the first number of three parts that the program prints for `--version`.
     public static String version(Path program) throws IOException {
-        Process process = new ProcessBuilder(program.toString(), "--version").start();
-        Matcher found = VERSION.matcher(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+        Matcher found =
+                VERSION.matcher(ChildProgram.of(program, "--version").run().output());
         return found.find() ? found.group() : "of an unknown version";
     }
 
@@ -53,7 +47,7 @@ public final class InstalledServers {
             command.addAll(List.of("--appendonly", "yes", "--appendfsync", "always"));
         }
         BenchCluster cluster = cluster(folder);
-        cluster.add("127.0.0.1:" + port, new ProcessBuilder(command).directory(folder.toFile()));
+        cluster.add("127.0.0.1:" + port, ChildProgram.of(command).in(folder));
         return cluster.awaitServing();
     }
 
@@ -67,7 +61,7 @@ public final class InstalledServers {
                     + "performance { raft_multiplier = 1 }\ndisable_update_check = true";
             cluster.add(
                     "127.0.0.1:" + ports.get(i),
-                    new ProcessBuilder(
+                    ChildProgram.of(
                             find("consul").toString(),
                             "agent",
                             "-server",

@@ -1,8 +1,8 @@
 package io.althing.bench.system;
 
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,15 +16,15 @@ final class LiveHeap {
     private LiveHeap() {}
 
     static long bytes(long pid) throws IOException {
-        Process histogram = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+        String text = ChildProgram.jdk(
+                        "jcmd",
                         "-J-XX:TieredStopAtLevel=1",
                         "-J-XX:+UseSerialGC",
                         Long.toString(pid),
                         "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        String text = new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                .limit(Duration.ofMinutes(10))
+                .run()
+                .output();
         Matcher total = TOTAL.matcher(text);
         if (!total.find()) {
             throw new IOException("no histogram of the heap of process " + pid);

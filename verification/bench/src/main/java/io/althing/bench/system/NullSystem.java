@@ -2,6 +2,7 @@ package io.althing.bench.system;
 
 import io.althing.bench.load.BenchOperation;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -42,17 +43,13 @@ public final class NullSystem implements ComparedSystem {
         BenchCluster benchCluster = new BenchCluster(SystemApi.NONE, folder, EtcdConnection::plain, NullSystem::serves);
         benchCluster.add(
                 "127.0.0.1:" + port,
-                new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-XX:+UseSerialGC",
-                        "-XX:InlineSmallCode=500",
-                        "-Dio.netty.leakDetection.level=disabled",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        NullServer.class.getName(),
-                        Integer.toString(port)));
+                ChildProgram.java(NullServer.class, Integer.toString(port))
+                        .jvmOptions(
+                                "--enable-native-access=ALL-UNNAMED",
+                                "--sun-misc-unsafe-memory-access=allow",
+                                "-XX:+UseSerialGC",
+                                "-XX:InlineSmallCode=500",
+                                "-Dio.netty.leakDetection.level=disabled"));
         return benchCluster.awaitServing();
     }
 

@@ -1,6 +1,7 @@
 package io.althing.bench.system;
 
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,13 +103,11 @@ public final class RocketMqSystem extends Broker {
             """);
     }
 
-    private ProcessBuilder server(Path folder, String... arguments) {
+    private ChildProgram server(Path folder, String... arguments) {
         List<String> options = new ArrayList<>(OPTIONS);
         // It writes logs there.
         options.add("-Duser.home=" + folder);
         options.addAll(List.of(arguments));
-        ProcessBuilder server = java(options);
-        server.environment().put("ROCKETMQ_HOME", folder.toString());
-        return server;
+        return java(options).environment("ROCKETMQ_HOME", folder.toString());
     }
 }

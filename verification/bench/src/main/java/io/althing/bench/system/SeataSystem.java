@@ -1,6 +1,7 @@
 package io.althing.bench.system;
 
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class SeataSystem extends Broker {
     @Override
     public BenchCluster start(Path folder, int members) throws IOException {
         List<Integer> ports = FreePorts.take(2);
-        ProcessBuilder server = java(List.of(
+        ChildProgram server = java(List.of(
                 "-Xmx2g",
                 "-Duser.home=" + folder,
                 // Otherwise it logs each request, which Althing does not.
@@ -42,7 +43,7 @@ public final class SeataSystem extends Broker {
                 "-p",
                 ports.getFirst().toString()));
         BenchCluster cluster = cluster(folder);
-        cluster.add("127.0.0.1:" + ports.getFirst(), server.directory(folder.toFile()));
+        cluster.add("127.0.0.1:" + ports.getFirst(), server.in(folder));
         return cluster.awaitServing();
     }
 }

@@ -2,6 +2,7 @@ package io.althing.bench.system;
 
 import io.althing.bench.load.BenchOperation;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,14 +67,8 @@ public final class ZooKeeperSystem implements ComparedSystem {
                     %s""".formatted(data, ports.get(i), founders));
             benchCluster.add(
                     "127.0.0.1:" + ports.get(i),
-                    new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-Xmx1000m",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            QuorumPeerMain.class.getName(),
-                            configuration.toString()));
+                    ChildProgram.java(QuorumPeerMain.class, configuration.toString())
+                            .jvmOptions("-Xmx1000m"));
         }
         return benchCluster.awaitServing();
     }

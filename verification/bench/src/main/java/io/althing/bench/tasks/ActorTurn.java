@@ -3,12 +3,12 @@ package io.althing.bench.tasks;
 import io.althing.bench.system.ProcessUsage;
 import io.althing.bench.turn.LoadMeter;
 import io.althing.bench.turn.TurnFigures;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
 import io.althing.testkit.tasks.RayHead;
 import io.althing.testkit.tasks.TaskProcesses;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,8 +30,8 @@ public final class ActorTurn {
     private volatile boolean hasBegun;
     private volatile String lastMessage = "";
 
-    private ActorTurn(ProcessBuilder driver, LoadMeter meter) throws IOException {
-        this.driver = driver.redirectErrorStream(true).start();
+    private ActorTurn(ChildProgram driver, LoadMeter meter) throws IOException {
+        this.driver = driver.startPiped();
         this.meter = meter;
     }
 
@@ -40,8 +40,11 @@ public final class ActorTurn {
         if (!RayHead.isInstalled()) {
             throw new IOException("python3 cannot import Ray: pip install ray");
         }
-        Process python = new ProcessBuilder("python3", "-c", "import ray; print('Ray', ray.__version__)").start();
-        return new String(python.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        return ChildProgram.of("python3", "-c", "import ray; print('Ray', ray.__version__)")
+                .separateErrors()
+                .run()
+                .output()
+                .strip();
     }
 
     /// @param endpoint of a member, to which this adds an agent
@@ -72,7 +75,7 @@ public final class ActorTurn {
             Polling.isTrueWithin(START_LIMIT, Duration.ofMillis(5), () -> hasBegun || !driver.isAlive());
             return meter.measure(this::usage);
         } finally {
-            TaskProcesses.kill(driver);
+            ChildProgram.kill(driver);
         }
     }
 

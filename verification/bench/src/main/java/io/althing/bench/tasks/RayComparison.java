@@ -1,6 +1,7 @@
 package io.althing.bench.tasks;
 
-import io.althing.testkit.MemberProcesses;
+import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.ServerProgram;
 import io.althing.testkit.tasks.RayHead;
@@ -68,13 +69,13 @@ public final class RayComparison {
     private Map<String, Long> onAlthing() throws IOException {
         String classPath = ServerProgram.ofProperty().tasksClassPath();
         Map<String, Long> figures;
-        // Closing the members empties their folder.
+
         Path data = Files.createDirectory(folder.resolve("members"));
-        try (var members = new MemberProcesses(data, 1, _ -> List.of());
+        try (var members = TestCluster.ofProcesses(data, 1).startAll();
                 var processes = new TaskProcesses(folder, classPath, List.of())) {
-            processes.startAgent("agent", List.of(), List.of("--server=" + members.endpoint(0), "--cpus=" + cpus));
+            processes.startAgent("agent", List.of(), List.of("--server=" + members.url(0), "--cpus=" + cpus));
             processes.awaitAgent("agent");
-            figures = measure(processes.driver(members.endpoint(0), code, TaskDriver.class.getName(), millis));
+            figures = measure(processes.driver(members.url(0), code, TaskDriver.class.getName(), millis));
         }
         try (var processes = new TaskProcesses(folder, classPath, List.of())) {
             figures.put(FROM_NOTHING, first(measure(processes.driver("", code, TaskDriver.class.getName(), "0"))));
@@ -98,9 +99,10 @@ public final class RayComparison {
         return Objects.requireNonNull(figures.get(TaskDriver.FIRST_RESULT));
     }
 
-    private Map<String, Long> measure(ProcessBuilder driver) throws IOException {
+    private Map<String, Long> measure(ChildProgram driver) throws IOException {
         Map<String, Long> figures = new LinkedHashMap<>();
-        TaskProcesses.outputOf(driver, folder)
+        driver.run()
+                .orThrow()
                 .lines()
                 .filter(line -> line.startsWith(TaskDriver.MARK))
                 .map(line -> line.split("\t", -1))

@@ -12,8 +12,7 @@ import io.althing.client.keys.ShardAdmin;
 import io.althing.client.keys.TransactOptions;
 import io.althing.client.keys.TransactionBody;
 import io.althing.client.kv.Bytes;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.althing.testkit.process.ChildProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -122,18 +121,17 @@ public record KeyTransactionComparison(
         try (var cluster = etcd.start(Files.createDirectories(folder.resolve("etcd")), MEMBERS)) {
             var row = new StringBuilder("| etcd, STM of its Go client |");
             for (int accounts : ACCOUNTS) {
-                Process process = new ProcessBuilder(
+                String rate = ChildProgram.of(
                                 client.toString(),
                                 String.join(",", cluster.endpoints()),
                                 Integer.toString(CLIENTS),
                                 Integer.toString(accounts),
                                 Long.toString(measured.toMillis()))
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start();
-                String rate = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-                if (process.waitFor() != 0) {
-                    throw new IOException("etcd's client has failed");
-                }
+                        .inheritErrors()
+                        .limit(measured.plusMinutes(5))
+                        .run()
+                        .orThrow()
+                        .strip();
                 row.append(String.format(Locale.ROOT, " %,.0f |", Double.parseDouble(rate)));
             }
             out.accept(row.toString());

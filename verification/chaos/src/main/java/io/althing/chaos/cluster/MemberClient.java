@@ -1,5 +1,6 @@
 package io.althing.chaos.cluster;
 
+import io.althing.testkit.MemberPages;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.MemberAddRequest;
@@ -11,25 +12,14 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// The connections of clients and operators to one member.
 public final class MemberClient implements AutoCloseable {
     private static final int ANSWER_BYTES_MAX = 64 << 20;
     private static final long LOOK_SECONDS = 1;
     private static final long OPERATE_SECONDS = 10;
-    private static final Pattern STATE_HASH = Pattern.compile("althing_state_hash\\{hash=\"([^\"]+)\"}");
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
 
     private final String endpoint;
     private final ManagedChannel channel;
@@ -116,37 +106,16 @@ public final class MemberClient implements AutoCloseable {
     }
 
     public boolean isHealthy() {
-        return page(endpoint, "/health").contains("\"true\"");
+        return MemberPages.isHealthy(endpoint);
     }
 
     /// Returns "applied index/state hash", or an empty text without a response.
     public String stateHash() {
-        Matcher found = STATE_HASH.matcher(page(endpoint, "/metrics"));
-        return found.find() ? found.group(1) : "";
+        return MemberPages.stateHash(endpoint);
     }
 
     public long metric(String name) {
-        return metric(page(endpoint, "/metrics"), name);
-    }
-
-    /// Returns a value of the metrics page, or -1.
-    public static long metric(String page, String name) {
-        Matcher found = Pattern.compile("(?m)^" + name + " (-?\\d+)$").matcher(page);
-        return found.find() ? Long.parseLong(found.group(1)) : -1;
-    }
-
-    /// Returns the page, or an empty text if the request fails.
-    public static String page(String endpoint, String path) {
-        try {
-            HttpRequest request = HttpRequest.newBuilder(URI.create(endpoint + path))
-                    .timeout(Duration.ofSeconds(3))
-                    .build();
-            return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
-        } catch (IOException _) {
-            return "";
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        return MemberPages.metric(MemberPages.page(endpoint, "/metrics"), name);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.althing.chaos.cluster;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
@@ -70,9 +71,7 @@ public final class MemberProcess {
         }
         Files.writeString(
                 log, "--- start" + System.lineSeparator(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        ProcessBuilder builder = serverProgram.serve(log, all);
-        builder.environment().putAll(environment);
-        process = builder.start();
+        process = serverProgram.serve(log, all).environment(environment).start().process();
         client.reconnect();
     }
 
@@ -86,7 +85,7 @@ public final class MemberProcess {
         Process running = process;
         if (running != null) {
             running.destroyForcibly();
-            ServerProgram.awaitEnd(running);
+            ChildProgram.awaitExit(running);
         }
     }
 
@@ -103,7 +102,7 @@ public final class MemberProcess {
             return 0;
         }
         running.destroy();
-        return ServerProgram.awaitEnd(running);
+        return ChildProgram.awaitExit(running);
     }
 
     /// SIGSTOP.

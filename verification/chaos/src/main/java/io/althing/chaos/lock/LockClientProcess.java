@@ -1,7 +1,7 @@
 package io.althing.chaos.lock;
 
 import io.althing.chaos.cluster.HostTools;
-import io.althing.testkit.process.ServerProgram;
+import io.althing.testkit.process.ChildProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,9 +34,7 @@ final class LockClientProcess {
                 LockClient.MAIN,
                 LockClient.COMMAND));
         command.addAll(launchArguments.arguments());
-        this.process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
+        this.process = ChildProgram.of(command).errorsTo(log).startPiped();
         this.reader =
                 Thread.ofPlatform().daemon().name("reports-" + process.pid()).start(() -> read(hears));
     }
@@ -102,7 +100,7 @@ final class LockClientProcess {
     void kill() {
         isEndMeant = true;
         process.destroyForcibly();
-        ServerProgram.awaitEnd(process);
+        ChildProgram.awaitExit(process);
         try {
             reader.join();
         } catch (InterruptedException _) {

@@ -9,6 +9,7 @@ import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.store.auth.User;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -88,10 +89,7 @@ final class FuzzedMember implements AutoCloseable {
                 "--listen-metrics-urls=http://" + add("metrics", false),
                 "--listen-peer-urls=http://" + add("peer", false)));
         command.addAll(protocolFlags());
-        process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        process = ChildProgram.of(command).logTo(log).start().process();
         try {
             await("the member starts", () -> send("/health", null).statusCode() == 200);
             addUsers();

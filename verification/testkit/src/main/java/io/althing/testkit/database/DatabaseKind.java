@@ -1,11 +1,8 @@
 package io.althing.testkit.database;
 
-import java.io.File;
+import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +12,6 @@ import java.util.stream.Collectors;
 public enum DatabaseKind {
     POSTGRESQL("postgres", "postgresql"),
     MARIADB("mariadbd", "mariadb-server-core");
-
-    private static final Path DEBIAN_POSTGRESQL = Path.of("/usr/lib/postgresql");
 
     private final String program;
     private final String debianPackage;
@@ -42,30 +37,7 @@ public enum DatabaseKind {
 
     /// The server program: the first one on PATH, or where packages put it.
     Optional<Path> executable() {
-        List<Path> folders = new ArrayList<>();
-        for (String each : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)) {
-            folders.add(Path.of(each));
-        }
-        folders.add(Path.of("/usr/sbin"));
-        folders.addAll(debianVersions());
-        return folders.stream()
-                .map(folder -> folder.resolve(program))
-                .filter(Files::isExecutable)
-                .map(DatabaseKind::withoutLinks)
-                .findFirst();
-    }
-
-    /// Debian installs each major version into a folder of its own, which is not on PATH.
-    private static List<Path> debianVersions() {
-        List<Path> versions = new ArrayList<>();
-        if (Files.isDirectory(DEBIAN_POSTGRESQL)) {
-            try (DirectoryStream<Path> folders = Files.newDirectoryStream(DEBIAN_POSTGRESQL)) {
-                folders.forEach(folder -> versions.add(folder.resolve("bin")));
-            } catch (IOException _) {
-                // Without access it counts as not installed.
-            }
-        }
-        return versions;
+        return ForeignPrograms.lookUp(program).map(DatabaseKind::withoutLinks);
     }
 
     /// The other programs are beside the real file.

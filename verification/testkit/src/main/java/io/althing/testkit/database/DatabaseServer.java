@@ -1,9 +1,9 @@
 package io.althing.testkit.database;
 
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.Polling;
-import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ public final class DatabaseServer implements AutoCloseable {
         }
         int port = FreePorts.take(1).getFirst();
         if (kind == DatabaseKind.POSTGRESQL) {
-            int exitCode = ServerProgram.awaitEnd(process(folder, initialize(executable, data)));
+            int exitCode = ChildProgram.awaitExit(process(folder, initialize(executable, data)));
             if (exitCode != 0) {
                 String log = endOfLog(folder);
                 FileTrees.delete(folder);
@@ -128,11 +128,7 @@ public final class DatabaseServer implements AutoCloseable {
             all.addAll(List.of("setpriv", "--reuid=" + UNPRIVILEGED, "--regid=" + UNPRIVILEGED, "--clear-groups"));
         }
         all.addAll(command);
-        return new ProcessBuilder(all)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log(folder).toFile()))
-                .start();
+        return ChildProgram.of(all).in(folder).logTo(log(folder)).start().process();
     }
 
     private static Path log(Path folder) {
@@ -176,11 +172,11 @@ public final class DatabaseServer implements AutoCloseable {
     public void close() throws IOException {
         if (kind == DatabaseKind.POSTGRESQL) {
             // SIGINT, because after SIGTERM it waits for all clients to leave.
-            ServerProgram.awaitEnd(new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start());
+            ChildProgram.signal(process.pid(), "INT");
         } else {
             process.destroy();
         }
-        ServerProgram.awaitEnd(process);
+        ChildProgram.awaitExit(process);
         FileTrees.delete(folder);
     }
 }

@@ -1,13 +1,11 @@
 package io.althing.testkit.process;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -65,36 +63,22 @@ public final class DownloadedClient {
 
     private void tool(String name, String arguments) throws IOException {
         var words = Stream.concat(Stream.of(ForeignPrograms.find(name).toString()), Stream.of(arguments.split(" ")));
-        complete(inFolder(words.toList()), LIMIT);
+        inFolder(words.toList()).limit(LIMIT).run().orThrow();
     }
 
-    private ProcessBuilder inFolder(List<String> words) {
-        var builder = new ProcessBuilder(new ArrayList<>(words)).directory(folder.toFile());
-        builder.environment().putAll(Map.of("PYTHONPATH", "packages", "NODE_PATH", "", "GONOSUMDB", "*"));
-        return builder;
+    private ChildProgram inFolder(List<String> words) {
+        return ChildProgram.of(words)
+                .in(folder)
+                .environment(Map.of("PYTHONPATH", "packages", "NODE_PATH", "", "GONOSUMDB", "*"));
     }
 
     /// Returns the command of the program. What the client writes to its home goes to the folder.
-    public ProcessBuilder program(String... arguments) {
-        ProcessBuilder builder = inFolder(command);
-        builder.command().addAll(List.of(arguments));
-        builder.environment().put("HOME", folder.toString());
-        return builder;
+    public ChildProgram program(String... arguments) {
+        return inFolder(command).arguments(arguments).environment("HOME", folder.toString());
     }
 
     /// Runs the program, which must succeed within two minutes, and returns its output.
     public String run(String... arguments) throws IOException {
-        return complete(program(arguments), Duration.ofMinutes(2));
-    }
-
-    private String complete(ProcessBuilder builder, Duration limit) throws IOException {
-        Path file = folder.resolve("output");
-        Process process =
-                builder.redirectErrorStream(true).redirectOutput(file.toFile()).start();
-        Polling.isTrueWithin(limit, () -> !process.isAlive());
-        int code = ServerProgram.awaitEnd(process.destroyForcibly());
-        String output = Files.readString(file);
-        assertEquals(0, code, output);
-        return output;
+        return program(arguments).limit(Duration.ofMinutes(2)).run().orThrow();
     }
 }

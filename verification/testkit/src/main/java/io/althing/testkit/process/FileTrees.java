@@ -6,9 +6,18 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/// Deletes folders.
+/// Copies and deletes folders.
 public final class FileTrees {
     private FileTrees() {}
+
+    /// Copies the content of a folder into another folder that exists.
+    public static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.filter(file -> !file.equals(from)).toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
 
     /// Deletes the content of a folder.
     public static void empty(Path folder) throws IOException {

@@ -8,22 +8,39 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Finds programs and client libraries of other projects. The build does not need them, so each
-/// method skips the calling test if what it looks for is not installed. `.ci/run` installs them.
+/// method but [#lookUp] skips the calling test if what it looks for is not installed. `.ci/run`
+/// installs them.
 public final class ForeignPrograms {
     private ForeignPrograms() {}
 
     /// Returns the program with this name on the `PATH` or in `/usr/sbin`.
     public static Path find(String name) {
-        String folders = System.getenv().getOrDefault("PATH", "") + File.pathSeparator + "/usr/sbin";
-        return Stream.of(folders.split(File.pathSeparator))
-                .map(folder -> Path.of(folder, name))
+        return lookUp(name).orElseGet(() -> abort(name + " is not on the PATH; .ci/run installs it"));
+    }
+
+    /// Returns the first of these programs that is on the `PATH`, in `/usr/sbin`, or in a folder of
+    /// Debian's PostgreSQL. Skips no test.
+    public static Optional<Path> lookUp(String... names) {
+        List<Path> folders = new ArrayList<>();
+        for (String folder : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
+            folders.add(Path.of(folder));
+        }
+        folders.add(Path.of("/usr/sbin"));
+        // Debian installs each major version into a folder of its own, which is not on the PATH.
+        File[] versions = new File("/usr/lib/postgresql").listFiles();
+        if (versions != null) {
+            Stream.of(versions).forEach(version -> folders.add(version.toPath().resolve("bin")));
+        }
+        return Stream.of(names)
+                .flatMap(name -> folders.stream().map(folder -> folder.resolve(name)))
                 .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
-                .findFirst()
-                .orElseGet(() -> abort(name + " is not on the PATH; .ci/run installs it"));
+                .findFirst();
     }
 
     /// Returns a `python3` that can import the module.
@@ -46,11 +63,7 @@ public final class ForeignPrograms {
 
     private static boolean succeeds(List<String> command) {
         try {
-            Process process = new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            return ServerProgram.awaitEnd(process) == 0;
+            return ChildProgram.of(command).run().exitCode() == 0;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -5,17 +5,13 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.stream.Stream;
 
 /// A server of another project in a process of its own. Skips the calling test if it is not installed.
 public final class ForeignServer implements AutoCloseable {
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
+    private final RunningProgram program;
 
-    private final Process process;
-
-    private ForeignServer(Process process) {
-        this.process = process;
+    private ForeignServer(RunningProgram program) {
+        this.program = program;
     }
 
     /// Returns when the server accepts connections.
@@ -24,20 +20,12 @@ public final class ForeignServer implements AutoCloseable {
     /// @param port where the arguments let it listen, on loopback
     public static ForeignServer start(Path folder, int port, String program, String... arguments) throws IOException {
         Path output = Files.createTempFile(folder, program, ".log");
-        var builder = new ProcessBuilder(
-                        Stream.concat(Stream.of(ForeignPrograms.find(program).toString()), Stream.of(arguments))
-                                .toList())
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
-        builder.environment().put("HOME", folder.toString());
-        var server = new ForeignServer(builder.start());
-        if (!Polling.isTrueWithin(START_LIMIT, () -> !server.process.isAlive() || accepts(port))
-                || !server.process.isAlive()) {
-            server.close();
-            throw new IOException(program + " has not started: " + Files.readString(output));
-        }
-        return server;
+        return new ForeignServer(ChildProgram.of(ForeignPrograms.find(program), arguments)
+                .in(folder)
+                .environment("HOME", folder.toString())
+                .logTo(output)
+                .start()
+                .await("accept connections", () -> accepts(port)));
     }
 
     private static boolean accepts(int port) {
@@ -50,6 +38,6 @@ public final class ForeignServer implements AutoCloseable {
 
     @Override
     public void close() {
-        ServerProgram.awaitEnd(process.destroyForcibly());
+        program.close();
     }
 }

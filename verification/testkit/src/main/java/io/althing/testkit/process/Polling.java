@@ -11,7 +11,15 @@ public final class Polling {
     private static final long PAUSE_NANOS_MIN = Duration.ofMillis(20).toNanos();
     private static final long PAUSE_NANOS_MAX = Duration.ofMillis(250).toNanos();
 
+    /// Even a busy machine needs less time, so more is a failure.
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
     private Polling() {}
+
+    /// @throws AssertionError if the condition is false for 60 s
+    public static void await(String what, BooleanSupplier condition) {
+        await(what, PATIENCE, condition);
+    }
 
     /// @throws AssertionError if the condition is false for the whole time
     public static void await(String what, Duration limit, BooleanSupplier condition) {

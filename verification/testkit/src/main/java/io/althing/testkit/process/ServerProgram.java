@@ -1,27 +1,23 @@
 package io.althing.testkit.process;
 
+import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// A built server program, and how to start it as a process.
 public final class ServerProgram {
-    private static final long END_SECONDS = 60;
-
-    /// Only the first JIT compiler, and no generated code for reflection.
-    private static final List<String> SHORT_RUN =
-            List.of("-XX:TieredStopAtLevel=1", "-Djdk.reflect.useNativeAccessorOnly=true");
 
     private final Path folder;
     private final List<String> options;
+    private final List<Path> plugins;
 
-    private ServerProgram(Path folder, List<String> options) {
+    private ServerProgram(Path folder, List<String> options, List<Path> plugins) {
+        this.plugins = plugins;
         this.folder = folder;
         this.options = options;
     }
@@ -31,7 +27,7 @@ public final class ServerProgram {
         if (!Files.exists(folder.resolve("althing.jar"))) {
             throw new IllegalStateException("no program in " + folder + ": build the server module first");
         }
-        return new ServerProgram(folder, List.of());
+        return new ServerProgram(folder, List.of(), List.of());
     }
 
     /// The program that the property `althing.program` names.
@@ -39,9 +35,16 @@ public final class ServerProgram {
         return in(Path.of(System.getProperty("althing.program", "programs/server/target/althing")));
     }
 
-    /// The same program for processes that run for seconds; see [#shortLived(ProcessBuilder)].
+    /// The same program for processes that run for seconds; see [ChildProgram#shortLived()].
     public ServerProgram forShortRuns() {
-        return new ServerProgram(folder, SHORT_RUN);
+        return with(ChildProgram.SHORT_RUN, plugins);
+    }
+
+    /// The same program with more JVM options, which override all others, and with these additional
+    /// entries on its class path.
+    public ServerProgram with(List<String> jvmOptions, List<Path> classPath) {
+        return new ServerProgram(
+                folder, Stream.concat(options.stream(), jvmOptions.stream()).toList(), List.copyOf(classPath));
     }
 
     /// The command line that starts the program like the launcher does, up to its arguments.
@@ -72,19 +75,25 @@ public final class ServerProgram {
         if (isCurrent(cache)) {
             command.add("-XX:AOTCache=" + cache);
         }
-        command.addAll(options);
         command.addAll(more);
-        command.addAll(List.of("-jar", folder.resolve(name + ".jar").toString()));
+        command.addAll(options);
+        Path jar = folder.resolve(name + ".jar");
+        if (plugins.isEmpty()) {
+            command.addAll(List.of("-jar", jar.toString()));
+        } else {
+            List<String> entries = Stream.concat(Stream.of(jar), plugins.stream())
+                    .map(Path::toString)
+                    .toList();
+            command.addAll(List.of("-cp", String.join(File.pathSeparator, entries), "io.althing.server.Main"));
+        }
         return command;
     }
 
     /// A process with a small heap that runs a command, with standard error in standard output.
-    public ProcessBuilder command(List<String> arguments) throws IOException {
-        List<String> command = javaCommand(List.of("-Xmx256m"));
-        command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().put("MALLOC_ARENA_MAX", "2");
-        return builder;
+    public ChildProgram command(List<String> arguments) throws IOException {
+        return ChildProgram.of(javaCommand(List.of("-Xmx256m")))
+                .arguments(arguments)
+                .environment("MALLOC_ARENA_MAX", "2");
     }
 
     /// A cache of an earlier build would load its classes.
@@ -105,39 +114,12 @@ public final class ServerProgram {
     }
 
     /// A process that runs `serve` and appends its output to a log.
-    public ProcessBuilder serve(Path log, List<String> flags) throws IOException {
-        List<String> arguments = new ArrayList<>(List.of("serve"));
-        arguments.addAll(flags);
-        return command(arguments).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    }
-
-    /// Adapts a command for a JVM that runs for seconds: with these options it uses a third
-    /// less CPU.
-    public static ProcessBuilder shortLived(ProcessBuilder java) {
-        java.command().addAll(1, SHORT_RUN);
-        return java;
+    public ChildProgram serve(Path log, List<String> flags) throws IOException {
+        return command(List.of("serve")).arguments(flags).logTo(log);
     }
 
     /// Runs a command to its end and returns its output.
     public String run(List<String> arguments) throws IOException {
-        Process process = shortLived(command(arguments)).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        awaitEnd(process);
-        return output;
-    }
-
-    /// Returns the exit code.
-    ///
-    /// @throws AssertionError if it does not end in time
-    public static int awaitEnd(Process process) {
-        try {
-            if (!process.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                throw new AssertionError("the process did not end within " + END_SECONDS + " s");
-            }
-            return process.exitValue();
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-        }
+        return command(arguments).shortLived().run().output();
     }
 }

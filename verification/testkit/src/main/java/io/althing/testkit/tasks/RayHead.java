@@ -1,10 +1,10 @@
 package io.althing.testkit.tasks;
 
 import io.althing.testkit.FreePorts;
-import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.RunningProgram;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,14 +34,14 @@ public final class RayHead implements AutoCloseable {
     private final String token = UUID.randomUUID().toString();
     private final int port = FreePorts.take(1).getFirst();
     private final String jar = jar();
-    private final Process head;
+    private final RunningProgram head;
 
     /// Starts a head and waits until it serves.
     ///
     /// @param folder for its files. Its path must be short, because it has Unix sockets
     public RayHead(Path folder, int cpus) throws IOException {
-        Path log = folder.resolve("ray.log");
-        head = withEnvironment(new ProcessBuilder(
+
+        head = withEnvironment(ChildProgram.of(
                         "python3",
                         "-um",
                         "ray.scripts.scripts",
@@ -58,18 +58,10 @@ public final class RayHead implements AutoCloseable {
                         "--num-cpus=" + cpus,
                         "--object-store-memory=" + (1 << 30),
                         "--temp-dir=" + folder.resolve("ray")))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        Polling.isTrueWithin(TaskProcesses.LIMIT, () -> !head.isAlive() || isServing(log));
-        if (!isServing(log)) {
-            close();
-            throw new IOException("Ray has not started:\n" + TaskProcesses.read(log));
-        }
-    }
-
-    private static boolean isServing(Path log) {
-        return TaskProcesses.read(log).contains("Ray runtime started");
+                .logTo(folder.resolve("ray.log"))
+                .limit(TaskProcesses.LIMIT)
+                .start()
+                .awaitOutput("Ray runtime started");
     }
 
     public static boolean isInstalled() {
@@ -78,10 +70,11 @@ public final class RayHead implements AutoCloseable {
 
     private static String jar() {
         try {
-            Process python = new ProcessBuilder("python3", "-c", FIND_JAR)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            return new String(python.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+            return ChildProgram.of("python3", "-c", FIND_JAR)
+                    .separateErrors()
+                    .run()
+                    .output()
+                    .strip();
         } catch (IOException _) {
             return "";
         }
@@ -90,7 +83,7 @@ public final class RayHead implements AutoCloseable {
     /// Returns the process of a program with Ray's own jar.
     ///
     /// @param code the folder with the program's classes
-    public ProcessBuilder driver(Path code, String mainClass, String... arguments) {
+    public ChildProgram driver(Path code, String mainClass, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 TaskProcesses.JAVA,
                 "-Dray.address=127.0.0.1:" + port,
@@ -100,19 +93,18 @@ public final class RayHead implements AutoCloseable {
                 jar + File.pathSeparator + code,
                 mainClass));
         command.addAll(List.of(arguments));
-        return withEnvironment(new ProcessBuilder(command));
+        return withEnvironment(ChildProgram.of(command)).limit(TaskProcesses.LIMIT);
     }
 
-    private ProcessBuilder withEnvironment(ProcessBuilder builder) {
-        Map<String, String> environment = builder.environment();
-        environment.putAll(Map.of("RAY_AUTH_MODE", "token", "RAY_AUTH_TOKEN", token, "JDK_JAVA_OPTIONS", OPENS));
-        // Ray starts its workers with the `java` on the path.
-        environment.put("PATH", Path.of(TaskProcesses.JAVA).getParent() + File.pathSeparator + System.getenv("PATH"));
-        return builder;
+    private ChildProgram withEnvironment(ChildProgram program) {
+        return program.environment(Map.of("RAY_AUTH_MODE", "token", "RAY_AUTH_TOKEN", token, "JDK_JAVA_OPTIONS", OPENS))
+                // Ray starts its workers with the `java` on the path.
+                .environment(
+                        "PATH", Path.of(TaskProcesses.JAVA).getParent() + File.pathSeparator + System.getenv("PATH"));
     }
 
     @Override
     public void close() {
-        TaskProcesses.kill(head);
+        head.close();
     }
 }

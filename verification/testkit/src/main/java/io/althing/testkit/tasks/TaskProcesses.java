@@ -1,5 +1,6 @@
 package io.althing.testkit.tasks;
 
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
 import java.io.File;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Starts agents that offer workers, and drivers. Closing it kills all with their descendants.
 public final class TaskProcesses implements AutoCloseable {
@@ -40,7 +40,7 @@ public final class TaskProcesses implements AutoCloseable {
         command.addAll(List.of("-cp", classPath, "io.althing.tasks.cluster.WorkerAgent", "--name=" + name));
         command.add("--data-dir=" + folder.resolve(name));
         command.addAll(flags);
-        return start(name, new ProcessBuilder(command));
+        return start(name, ChildProgram.of(command));
     }
 
     /// Waits until the agent with this name has joined its cluster for the first time.
@@ -49,22 +49,15 @@ public final class TaskProcesses implements AutoCloseable {
     }
 
     /// Starts a process whose output is appended to the log with this name.
-    public Process start(String name, ProcessBuilder builder) throws IOException {
-        Process process = builder.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        folder.resolve(name + ".log").toFile()))
-                .start();
+    public Process start(String name, ChildProgram program) throws IOException {
+        Process process = program.logTo(folder.resolve(name + ".log")).start().process();
         started.add(process);
         return process;
     }
 
     public String log(String name) {
-        return read(folder.resolve(name + ".log"));
-    }
-
-    static String read(Path file) {
         try {
-            return Files.readString(file);
+            return Files.readString(folder.resolve(name + ".log"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -74,7 +67,7 @@ public final class TaskProcesses implements AutoCloseable {
     ///
     /// @param address of the cluster; empty for none
     /// @param code the folder with the program's classes
-    public ProcessBuilder driver(String address, Path code, String mainClass, String... arguments) {
+    public ChildProgram driver(String address, Path code, String mainClass, String... arguments) {
         List<String> command = new ArrayList<>(List.of(JAVA));
         command.addAll(jvmOptions);
         if (!address.isEmpty()) {
@@ -82,36 +75,13 @@ public final class TaskProcesses implements AutoCloseable {
         }
         command.addAll(List.of("-cp", classPath + File.pathSeparator + code, mainClass));
         command.addAll(List.of(arguments));
-        return new ProcessBuilder(command);
-    }
-
-    /// Runs a process to its end and returns its output.
-    ///
-    /// @throws IOException with the output if it fails or takes too long
-    public static String outputOf(ProcessBuilder builder, Path folder) throws IOException {
-        Path output = Files.createTempFile(folder, "driver", ".log");
-        Process process = builder.redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        if (!Polling.isTrueWithin(LIMIT, () -> !process.isAlive()) || process.exitValue() != 0) {
-            kill(process);
-            throw new IOException("the program has failed:\n" + read(output));
-        }
-        return read(output);
-    }
-
-    /// Kills a process and its descendants with SIGKILL.
-    public static void kill(Process process) {
-        Stream.concat(Stream.of(process.toHandle()), process.descendants())
-                .toList()
-                .forEach(ProcessHandle::destroyForcibly);
-        process.onExit().join();
+        return ChildProgram.of(command).limit(LIMIT);
     }
 
     @Override
     public void close() {
         started.forEach(Process::destroy);
         Polling.isTrueWithin(Duration.ofSeconds(5), () -> started.stream().noneMatch(Process::isAlive));
-        started.stream().filter(Process::isAlive).forEach(TaskProcesses::kill);
+        started.stream().filter(Process::isAlive).forEach(ChildProgram::kill);
     }
 }

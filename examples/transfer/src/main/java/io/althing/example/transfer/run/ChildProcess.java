@@ -1,6 +1,6 @@
 package io.althing.example.transfer.run;
 
-import io.althing.testkit.process.ServerProgram;
+import io.althing.testkit.process.ChildProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,7 +66,7 @@ final class ChildProcess {
     synchronized void kill() {
         if (process != null) {
             process.destroyForcibly();
-            ServerProgram.awaitEnd(process);
+            ChildProgram.awaitExit(process);
         }
     }
 

@@ -1,11 +1,10 @@
 package io.althing.compatibility.tasks.cluster;
 
-import io.althing.testkit.process.ServerProgram;
+import io.althing.testkit.process.ChildProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Hosts in network namespaces, on a bridge in one more namespace, or else all on the loopback
 /// interface. Namespaces need root and `ip`, and leave the machine's own network as it is.
@@ -42,10 +41,7 @@ final class ChaosNetwork implements AutoCloseable {
 
     static int status(List<String> command) {
         try {
-            return ServerProgram.awaitEnd(new ProcessBuilder(command)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start());
+            return ChildProgram.of(command).run().exitCode();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -66,9 +62,8 @@ final class ChaosNetwork implements AutoCloseable {
         return isReal ? List.of("ip", "netns", "exec", prefix + host) : List.of();
     }
 
-    ProcessBuilder on(int host, ProcessBuilder process) {
-        return process.command(Stream.concat(wrapper(host).stream(), process.command().stream())
-                .toList());
+    ChildProgram on(int host, ChildProgram program) {
+        return program.wrappedIn(wrapper(host));
     }
 
     /// While a host is cut off, its packets are dropped, and neither side gets an error.

@@ -10,6 +10,7 @@ import io.althing.client.kv.Get;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.tasks.TaskState;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
 import io.althing.testkit.tasks.TaskProcesses;
@@ -131,7 +132,7 @@ class TaskChaosTest {
         String cluster = IntStream.range(0, MEMBERS)
                 .mapToObj(i -> "m" + i + "=" + url(i, 1))
                 .collect(joining(","));
-        ProcessBuilder member = ServerProgram.ofProperty()
+        ChildProgram member = ServerProgram.ofProperty()
                 .forShortRuns()
                 .command(List.of(
                         "serve",
@@ -146,12 +147,12 @@ class TaskChaosTest {
     }
 
     private void startDriver(int host) throws IOException {
-        ProcessBuilder driver = processes.driver(
+        ChildProgram driver = processes.driver(
                 endpoints(),
                 ClusterFixture.codeOf(ChaosDriver.class),
                 ChaosDriver.class.getName(),
                 folder.resolve("stop").toString());
-        driver.command().addAll(1, List.of("-Dray.node-ip=" + network.address(host), "-Dray.job.namespace=chaos"));
+        driver.jvmOptions("-Dray.node-ip=" + network.address(host), "-Dray.job.namespace=chaos");
         drivers[host] = processes.start("driver" + host, network.on(host, driver));
     }
 
@@ -231,9 +232,9 @@ class TaskChaosTest {
                         .filter(_ -> random.nextBoolean())
                         .forEach(ProcessHandle::destroyForcibly);
             case KILL_NODE -> agents[host].children().forEach(ProcessHandle::destroyForcibly);
-            case KILL_DRIVER -> TaskProcesses.kill(drivers[host]);
+            case KILL_DRIVER -> ChildProgram.kill(drivers[host]);
             case KILL_MEMBER -> {
-                TaskProcesses.kill(members[host]);
+                ChildProgram.kill(members[host]);
                 wait.run();
                 startMember(host);
             }
@@ -280,9 +281,11 @@ class TaskChaosTest {
         long lives = incarnations().stream().distinct().count();
         assertThat(lives).as("incarnations").isGreaterThan(1);
 
-        ProcessBuilder reader =
+        ChildProgram reader =
                 processes.driver("", ClusterFixture.codeOf(Writes.class), Writes.class.getName(), endpoints());
-        List<Long> writes = TaskProcesses.outputOf(network.on(0, reader), folder)
+        List<Long> writes = network.on(0, reader)
+                .run()
+                .orThrow()
                 .lines()
                 .filter(line -> line.matches("\\d+"))
                 .map(Long::valueOf)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.althing.examples.tasks.ParameterServer;
 import io.althing.examples.tasks.WordCount;
 import io.althing.testkit.TestCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.tasks.RayHead;
 import io.althing.testkit.tasks.TaskProcesses;
 import java.io.IOException;
@@ -42,12 +43,10 @@ class TaskExamplesTest {
         }
     }
 
-    private void assertResults(Function<String, ProcessBuilder> driver) throws IOException {
-        assertThat(TaskProcesses.outputOf(driver.apply(WordCount.class.getName()), folder)
-                        .lines())
+    private void assertResults(Function<String, ChildProgram> driver) throws IOException {
+        assertThat(driver.apply(WordCount.class.getName()).run().orThrow().lines())
                 .containsSubsequence("128000 the", "96000 log", "64000 leader");
-        assertThat(TaskProcesses.outputOf(driver.apply(ParameterServer.class.getName()), folder)
-                        .lines())
+        assertThat(driver.apply(ParameterServer.class.getName()).run().orThrow().lines())
                 .contains("y = 3.00 x + 2.00");
     }
 
@@ -60,11 +59,8 @@ class TaskExamplesTest {
                     "agent", List.of(), List.of("--server", address, "--cpus", "1", "--lease-seconds", LEASE_SECONDS));
             processes.awaitAgent("agent");
 
-            assertResults(main -> {
-                ProcessBuilder driver = processes.driver(address, code, main);
-                driver.command().add(1, "-Dalthing.tasks.lease-seconds=" + LEASE_SECONDS);
-                return driver;
-            });
+            assertResults(main ->
+                    processes.driver(address, code, main).jvmOptions("-Dalthing.tasks.lease-seconds=" + LEASE_SECONDS));
         }
     }
 

@@ -3,6 +3,7 @@ package io.althing.compatibility.kubernetes.custom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.compatibility.kubernetes.KubernetesCluster;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ class KopfOperatorTest {
                         + "{status: {}}, schema: {openAPIV3Schema: {type: object, "
                         + "x-kubernetes-preserve-unknown-fields: true}}}]");
         Path log = cluster.save("");
-        var command = new ProcessBuilder(
+        var command = ChildProgram.of(
                 python.toString(),
                 "-m",
                 "kopf",
@@ -58,10 +59,12 @@ class KopfOperatorTest {
                 namespace,
                 Files.writeString(log.resolveSibling("widgets.py"), OPERATOR.formatted(group))
                         .toString());
-        command.environment().put("KUBECONFIG", cluster.kubeconfig().toString());
-        command.environment().keySet().removeIf(name -> name.equalsIgnoreCase("https_proxy"));
-        Process operator =
-                command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Process operator = command.environment(
+                        "KUBECONFIG", cluster.kubeconfig().toString())
+                .withoutEnvironment(name -> name.equalsIgnoreCase("https_proxy"))
+                .logTo(log)
+                .start()
+                .process();
         try {
             Manifests.widget(group + "/v1", namespace, "a", "{size: 1}");
             Manifests.await(

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.compatibility.kubernetes.Kubectl;
 import io.althing.feature.kubernetes.logs.LogCipher;
 import io.althing.feature.kubernetes.logs.LogRequest;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
@@ -221,7 +222,7 @@ class NodeAgentTest {
 
     @Test
     void afterAKillTheNextAgentLeavesOneProcessForEachContainer() throws IOException {
-        ProcessBuilder command =
+        ChildProgram command =
                 cluster.nodeCommand("k", "--enable-commands --pod-ports 9300-9399 --taints own=k:NoSchedule");
         Process agent = cluster.start(command);
         cluster.await("nodes/k", "/spec/taints/0/key", "own");

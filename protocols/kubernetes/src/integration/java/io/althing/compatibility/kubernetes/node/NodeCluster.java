@@ -9,6 +9,8 @@ import io.althing.agent.node.NodeOptions;
 import io.althing.compatibility.kubernetes.KubernetesCluster;
 import io.althing.feature.kubernetes.body.RequestBodies;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.server.Main;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -67,33 +69,17 @@ final class NodeCluster implements AutoCloseable {
     }
 
     /// Returns how to start an agent as a process of its own.
-    ProcessBuilder nodeCommand(String name, String more) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx96m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.althing.server.Main",
-                "agent"));
-        command.addAll(flags(name, more));
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        folder.resolve(name + ".log").toFile()));
+    ChildProgram nodeCommand(String name, String more) {
+        return ChildProgram.java(Main.class, "agent")
+                .jvmOptions("-Xmx96m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+                .arguments(flags(name, more))
+                .logTo(folder.resolve(name + ".log"));
     }
 
-    Process start(ProcessBuilder command) throws IOException {
-        Process agent = command.start();
-        stops.add(() -> killWithPods(agent));
+    Process start(ChildProgram command) throws IOException {
+        Process agent = command.start().process();
+        stops.add(() -> ChildProgram.kill(agent));
         return agent;
-    }
-
-    static void killWithPods(Process agent) {
-        List<ProcessHandle> pods = agent.descendants().toList();
-        agent.destroyForcibly().onExit().join();
-        pods.forEach(ProcessHandle::destroyForcibly);
     }
 
     /// @param resource such as `pods/web`

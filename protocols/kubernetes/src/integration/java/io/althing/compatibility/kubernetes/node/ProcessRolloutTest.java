@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.kubernetes.object.ObjectJson;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
@@ -104,7 +105,7 @@ class ProcessRolloutTest {
     private void killNode(NodeCluster cluster, Process second) throws IOException {
         assertThat(nodesOfPods(cluster.ok("GET", "pods", ""))).contains("a", "b");
         killSteps.incrementAndGet();
-        NodeCluster.killWithPods(second);
+        ChildProgram.kill(second);
         Polling.await(
                 "closed ports",
                 NodeCluster.LIMIT,

@@ -1,6 +1,7 @@
 package io.althing.compatibility.kubernetes.peer;
 
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
@@ -110,13 +111,11 @@ public final class RealApiServer {
     }
 
     private void run(String program, String... arguments) throws IOException {
-        var builder = new ProcessBuilder(ForeignPrograms.find(program).toString())
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(
-                        ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()));
-        builder.command().addAll(List.of(arguments));
-        processes.add(builder.start());
+        processes.add(ChildProgram.of(ForeignPrograms.find(program), arguments)
+                .in(folder)
+                .logTo(folder.resolve("log"))
+                .start()
+                .process());
     }
 
     private SSLContext trustingTheServer() throws IOException, GeneralSecurityException {

@@ -14,6 +14,7 @@ import io.althing.stacks.provider.Provider;
 import io.althing.stacks.provider.ProviderException;
 import io.althing.stacks.provider.ProviderFinder;
 import io.althing.stacks.provider.VersionConstraint;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,7 +96,7 @@ class PluginProviderTest {
             Value pet = Configured.of(random.schema().resource("random_pet"), "");
             Provider.Stored planned = random.plan("random_pet", new Provider.Stored(Value.NULL), pet, pet)
                     .state();
-            new ProcessBuilder("sh", "-c", "kill -STOP " + random.pid()).start().waitFor();
+            ChildProgram.signal(random.pid(), "STOP");
             assertThatThrownBy(() -> random.apply("random_pet", Value.NULL, planned, pet))
                     .hasMessageContaining("did not answer ApplyResourceChange within 1 s");
             assertThatThrownBy(() -> random.validateResource("random_pet", pet))
@@ -128,15 +129,10 @@ class PluginProviderTest {
 
     @Test
     void providerEndsWhenItsHostIsKilled() throws IOException {
-        Process host = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Host.class.getName(),
-                        program("null").toString())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        Process host = ChildProgram.java(Host.class, program("null").toString())
+                .shortLived()
+                .separateErrors()
+                .startPiped();
         try {
             String pid = host.inputReader()
                     .lines()

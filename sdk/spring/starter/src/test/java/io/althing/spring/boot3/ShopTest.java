@@ -13,6 +13,7 @@ import io.althing.spring.config.AlthingConfigChanged;
 import io.althing.spring.integration.RegistryLocks;
 import io.althing.spring.transaction.DatabaseBarrier;
 import io.althing.testkit.FreePorts;
+import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.ServerProgram;
 import java.nio.file.Path;
@@ -62,7 +63,8 @@ class ShopTest {
         member = ServerProgram.ofProperty()
                 .forShortRuns()
                 .serve(folder.resolve("log"), flags)
-                .start();
+                .start()
+                .process();
         althing = Althing.connect(
                 List.of(endpoint), AlthingOptions.defaults().timeout(PATIENCE).lazily());
         althing.kv().get("ready").await();
@@ -91,7 +93,7 @@ class ShopTest {
                 assertThat(operator.services().names().await()).doesNotContain("shop");
             }
         } finally {
-            ServerProgram.awaitEnd(member.destroyForcibly());
+            ChildProgram.awaitExit(member.destroyForcibly());
         }
     }
 

@@ -11,6 +11,7 @@ import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TryState;
 import io.althing.platform.OutboundThreads;
+import io.althing.platform.SelfSignedKeys;
 import io.althing.platform.TargetNetworks;
 import io.althing.store.data.Bytes;
 import java.io.BufferedReader;
@@ -22,7 +23,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -143,21 +143,11 @@ class HttpCallerTest {
         assertThat(requests).extracting(each -> each.split(" ")[0]).containsExactly("first", "first", "second");
     }
 
-    /// A key with its certificate for 127.0.0.1.
-    private static KeyStore selfSigned(Path file) throws Exception {
-        String arguments = "-genkeypair -keyalg EC -dname CN=test -ext san=ip:127.0.0.1 -storepass secret -keystore ";
-        var command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
-        command.addAll(List.of((arguments + file).split(" ")));
-        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
-        return KeyStore.getInstance(file.toFile(), "secret".toCharArray());
-    }
-
     @Test
     void participantsNeedACertificateThatTheJvmTrusts(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("keys.p12");
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(selfSigned(file), "secret".toCharArray());
+        keys.init(SelfSignedKeys.create(file, "ip:127.0.0.1"), SelfSignedKeys.PASSWORD.toCharArray());
         var tls = SSLContext.getInstance("TLS");
         tls.init(keys.getKeyManagers(), null, null);
         var https = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

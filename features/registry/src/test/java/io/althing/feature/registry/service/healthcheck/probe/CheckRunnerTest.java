@@ -7,6 +7,7 @@ import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.CheckKind;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.platform.OutboundThreads;
+import io.althing.platform.SelfSignedKeys;
 import io.althing.platform.TargetNetworks;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -22,7 +23,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -154,15 +153,9 @@ class CheckRunnerTest {
     /// A key with a certificate that the JVM does not trust.
     private static KeyManagerFactory selfSigned(Path directory) throws Exception {
         Path file = directory.resolve("keys.p12");
-        String keytool =
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
-        String arguments = "-genkeypair -keyalg EC -dname CN=localhost -storepass secret -keystore " + file;
-        List<String> command = Stream.concat(Stream.of(keytool), Stream.of(arguments.split(" ")))
-                .toList();
-        Process process = new ProcessBuilder(command).start();
-        assertThat(process.waitFor()).isZero();
+
         var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(KeyStore.getInstance(file.toFile(), "secret".toCharArray()), "secret".toCharArray());
+        keys.init(SelfSignedKeys.create(file, "dns:localhost"), SelfSignedKeys.PASSWORD.toCharArray());
         return keys;
     }
 

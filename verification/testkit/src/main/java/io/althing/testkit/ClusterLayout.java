@@ -1,0 +1,106 @@
+package io.althing.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// The ports and folders of a [TestCluster], and the flags of its members that follow from them.
+final class ClusterLayout {
+    private static final int MEMBERS_MAX = 7;
+
+    final Path root;
+    final int size;
+    final ProtocolPorts protocols = new ProtocolPorts();
+    final List<IntFunction<List<String>>> moreFlags = new ArrayList<>();
+    List<Integer> peerPorts;
+    String token = "test";
+
+    /// False if the members start with a copy of data, which already names the cluster.
+    boolean isNew = true;
+
+    /// Empty unless members use TLS for peers and on a second port for clients.
+    List<Integer> tlsPorts = List.of();
+
+    private final List<Integer> clientPorts;
+    private final boolean isInJvm;
+
+    ClusterLayout(Path root, int size, boolean isInJvm) {
+        this.root = root;
+        this.size = size;
+        this.isInJvm = isInJvm;
+        this.peerPorts = freePorts(size);
+        this.clientPorts = freePorts(size);
+    }
+
+    static int checkedSize(int members) {
+        if (members < 1 || members > MEMBERS_MAX) {
+            throw new IllegalArgumentException("a cluster has 1 to " + MEMBERS_MAX + " members, not " + members);
+        }
+        return members;
+    }
+
+    static List<Integer> freePorts(int count) {
+        try {
+            return FreePorts.take(count);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    Path directory(int member) {
+        return root.resolve("m" + member);
+    }
+
+    Path log(int member) {
+        return root.resolve("m" + member + ".log");
+    }
+
+    String url(int member) {
+        boolean isEncrypted =
+                tlsPorts.isEmpty() && ownFlags(0).stream().anyMatch(flag -> flag.startsWith("--cert-file="));
+        return (isEncrypted ? "https" : "http") + "://127.0.0.1:" + clientPorts.get(member);
+    }
+
+    String tlsUrl(int member) {
+        return "https://127.0.0.1:" + tlsPorts.get(member);
+    }
+
+    private String peerUrl(int member) {
+        return (tlsPorts.isEmpty() ? "http" : "https") + "://127.0.0.1:" + peerPorts.get(member);
+    }
+
+    private List<String> ownFlags(int member) {
+        return moreFlags.stream().flatMap(each -> each.apply(member).stream()).toList();
+    }
+
+    /// The test's own flags come last, so that they override the others.
+    List<String> flags(int member) {
+        String clients = tlsPorts.isEmpty() ? url(member) : url(member) + "," + tlsUrl(member);
+        List<String> flags = new ArrayList<>(List.of("--name", "m" + member));
+        flags.addAll(List.of("--data-dir", directory(member).toString()));
+        flags.addAll(List.of("--listen-client-urls", clients, "--listen-peer-urls", peerUrl(member)));
+        if (isNew) {
+            String founders = IntStream.range(0, size)
+                    .mapToObj(each -> "m" + each + "=" + peerUrl(each))
+                    .collect(Collectors.joining(","));
+            flags.addAll(List.of("--initial-cluster", founders, "--initial-cluster-token", token));
+        }
+        if (isInJvm) {
+            // Otherwise a test that adds a member would have to wait until the others have been connected for
+            // some seconds.
+            flags.add("--strict-reconfig-check=false");
+        } else {
+            flags.addAll(List.of("--initial-advertise-peer-urls", peerUrl(member)));
+        }
+        if (!isInJvm || !tlsPorts.isEmpty()) {
+            flags.addAll(List.of("--advertise-client-urls", tlsPorts.isEmpty() ? url(member) : tlsUrl(member)));
+        }
+        flags.addAll(protocols.flags(member, ownFlags(member)));
+        return flags;
+    }
+}

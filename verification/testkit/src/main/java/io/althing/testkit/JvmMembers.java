@@ -1,0 +1,173 @@
+package io.althing.testkit;
+
+import io.althing.node.Member;
+import io.althing.node.MemberStartException;
+import io.althing.node.environment.FatalErrorHandler;
+import io.althing.raft.membership.MemberId;
+import io.althing.server.AlthingServer;
+import io.althing.server.config.ServerConfig;
+import io.althing.server.config.UsageException;
+import io.althing.testkit.process.Polling;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Members in this JVM, with the faults that a test has injected.
+final class JvmMembers implements ClusterMembers {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+private final int size;
+    private final Map<Integer, AlthingServer> running = new ConcurrentSkipListMap<>();
+
+    /// The faults of running members.
+    private final Map<Integer, MemberFaults> faults = new ConcurrentSkipListMap<>();
+
+    /// Members that are paused or cut off do not count for a leader.
+    private final Set<Integer> paused = new ConcurrentSkipListSet<>();
+
+    private final LinkFaults linkFaults;
+    private volatile @Nullable AssertionError halted;
+
+    /// A member has refused to start, for example because one of its ports is taken.
+    static final class StartFailure extends AssertionError {
+        StartFailure(int member, MemberStartException cause) {
+            super("member " + member + " cannot start: " + cause.getMessage(), cause);
+        }
+    }
+
+    JvmMembers(int size) {
+        this.size = size;
+        this.linkFaults = new LinkFaults(size);
+    }
+
+    @Override
+    public void start(int member, List<String> flags) {
+        MemberFaults own = new MemberFaults();
+        FatalErrorHandler onHalt = new FailOnDefect(member, failure -> halted = failure);
+        try {
+            running.put(member, AlthingServer.start(ServerConfig.of(flags), onHalt, own::around));
+        } catch (UsageException e) {
+            throw new IllegalStateException("invalid flags for the test cluster: " + e.getMessage(), e);
+        } catch (MemberStartException e) {
+            throw new StartFailure(member, e);
+        }
+        faults.put(member, own);
+        linkFaults.apply(faults, this::id);
+    }
+
+    AlthingServer server(int member) {
+        AlthingServer server = running.get(member);
+        if (server == null) {
+            throw new IllegalStateException("member " + member + " is stopped");
+        }
+        return server;
+    }
+
+    private Member member(int member) {
+        return server(member).member();
+    }
+
+    private MemberId id(int member) {
+        return new MemberId(member(member).status().memberId());
+    }
+
+    @Override
+    public boolean isRunning(int member) {
+        return running.containsKey(member);
+    }
+
+    @Override
+    public boolean isReady(int member) {
+        return member(member).isCaughtUp() && EnabledFeatures.areComplete(member(member));
+    }
+
+    @Override
+    public int leader() {
+        List<Integer> present = running.keySet().stream()
+                .filter(member -> !paused.contains(member) && !linkFaults.isAlone(member))
+                .toList();
+        for (int candidate : present) {
+            long id = member(candidate).status().memberId();
+            long followers = present.stream()
+                    .filter(each -> member(each).status().leaderId() == id)
+                    .count();
+            if (followers * 2 > size) {
+                return candidate;
+            }
+        }
+        return -1;
+    }
+
+    @Override
+    public void pause(int member) {
+        faultsOf(member).pause();
+        paused.add(member);
+    }
+
+    @Override
+    public void resume(int member) {
+        if (paused.remove(member)) {
+            faultsOf(member).resume();
+        }
+    }
+
+    /// Changes the faults of links, and applies them to all running members.
+    void changeLinks(Consumer<LinkFaults> change) {
+        change.accept(linkFaults);
+        linkFaults.apply(faults, this::id);
+    }
+
+    /// @throws IllegalStateException if the member is stopped
+    MemberFaults faultsOf(int member) {
+        server(member);
+        return Objects.requireNonNull(faults.get(member));
+    }
+
+    @Override
+    public int stop(int member) {
+        end(member, AlthingServer::close);
+        return 0;
+    }
+
+    @Override
+    public void kill(int member) {
+        end(member, AlthingServer::stop);
+    }
+
+    private void end(int member, Consumer<AlthingServer> how) {
+        resume(member);
+        changeLinks(links -> links.mend(member));
+        faults.remove(member);
+        AlthingServer server = running.remove(member);
+        if (server != null) {
+            how.accept(server);
+        }
+    }
+
+    @Override
+    public void check() {
+        AssertionError failure = halted;
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override public void await(String what, BooleanSupplier condition) { boolean isMet = Polling.isTrueWithin(PATIENCE, POLL_INTERVAL, () -> { check(); return condition.getAsBoolean(); });
+if (!isMet) { throw new AssertionError("not within " + PATIENCE.toSeconds() + " s: " + what + "; running members: " + running.keySet()); } }
+
+@Override public String logs() { return ""; }
+
+@Override public void close() {
+        faults.values().forEach(MemberFaults::resume);
+        running.values().forEach(AlthingServer::stop);
+        running.clear();
+        faults.clear();
+    }
+}

@@ -1,0 +1,62 @@
+package io.althing.testkit;
+
+import io.althing.testkit.process.Polling;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads the HTTP pages of a member, such as `/health` and `/metrics`. Each `url` is the member's
+/// address for clients, such as `http://127.0.0.1:2379`.
+public final class MemberPages {
+    private static final Pattern STATE_HASH = Pattern.compile("althing_state_hash\\{hash=\"([^\"]+)\"}");
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
+
+    private MemberPages() {}
+
+    /// Returns the page, or an empty text if the request fails.
+    public static String page(String url, String path) {
+        try {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(url + path))
+                    .timeout(Duration.ofSeconds(3))
+                    .build();
+            return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
+        } catch (IOException _) {
+            return "";
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /// Returns a value of the metrics page, or -1.
+    public static long metric(String page, String name) {
+        Matcher found = Pattern.compile("(?m)^" + name + " (-?\\d+)$").matcher(page);
+        return found.find() ? Long.parseLong(found.group(1)) : -1;
+    }
+
+    /// Waits for the metrics page of a running member, which may stall for longer than one request.
+static String awaitMetrics(String url) { String[] page = {""}; Polling.await("the metrics of " + url, () -> { page[0] = page(url, "/metrics"); return !page[0].isEmpty(); }); return page[0]; }
+
+static void awaitEqualStates(List<String> urls) { Polling.await("equal state hashes on all members", () -> { List<String> hashes = urls.stream().map(MemberPages::stateHash).distinct().toList(); return hashes.size() == 1 && !hashes.getFirst().isEmpty(); }); }
+
+public static boolean isHealthy(String url) {
+        return page(url, "/health").contains("\"true\"");
+    }
+
+    /// Needs far less CPU time than the page of all metrics.
+    public static boolean isLeader(String url) {
+        return page(url, "/debug/vars").contains("\"StateLeader\"");
+    }
+
+    /// Returns "applied index/state hash", or an empty text without a response.
+    public static String stateHash(String url) {
+        Matcher found = STATE_HASH.matcher(page(url, "/metrics"));
+        return found.find() ? found.group(1) : "";
+    }
+}

@@ -1,0 +1,141 @@
+package io.althing.testkit;
+
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.Polling;
+import io.althing.testkit.process.ServerProgram;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BooleanSupplier;
+
+/// Members that are processes of the built program.
+final class ProcessMembers implements ClusterMembers {
+    private static final int LOG_LINES = 15;
+
+    final List<String> jvmOptions = new ArrayList<>();
+    final List<Path> plugins = new ArrayList<>();
+    final Map<String, String> environment = new HashMap<>();
+
+    private final ClusterLayout layout;
+
+    /// The latest process of each member, which may have ended.
+    private final Map<Integer, Process> processes = new ConcurrentSkipListMap<>();
+
+    private final Set<Integer> paused = new ConcurrentSkipListSet<>();
+
+    ProcessMembers(ClusterLayout layout) {
+        this.layout = layout;
+    }
+
+    @Override
+    public void start(int member, List<String> flags) {
+        try {
+            ChildProgram program = ServerProgram.ofProperty()
+                    .forShortRuns()
+                    .with(jvmOptions, plugins)
+                    .serve(layout.log(member), flags);
+            processes.put(member, program.environment(environment).start().process());
+        } catch (IOException e) {
+            throw new UncheckedIOException("member " + member + " cannot start", e);
+        }
+    }
+
+    Process process(int member) {
+        Process process = processes.get(member);
+        if (process == null) {
+            throw new IllegalStateException("member " + member + " has never been started");
+        }
+        return process;
+    }
+
+    @Override
+    public boolean isRunning(int member) {
+        Process process = processes.get(member);
+        return process != null && process.isAlive();
+    }
+
+    @Override
+    public boolean isReady(int member) {
+        return MemberPages.isHealthy(layout.url(member));
+    }
+
+    @Override
+    public int leader() {
+        return processes.keySet().stream()
+                .filter(member ->
+                        isRunning(member) && !paused.contains(member) && MemberPages.isLeader(layout.url(member)))
+                .findFirst()
+                .orElse(-1);
+    }
+
+    @Override
+    public void pause(int member) {
+        signal(member, "STOP");
+        paused.add(member);
+    }
+
+    @Override
+    public void resume(int member) {
+        if (paused.remove(member)) {
+            signal(member, "CONT");
+        }
+    }
+
+    private void signal(int member, String signal) {
+        if (!isRunning(member)) {
+            throw new IllegalStateException("member " + member + " is stopped");
+        }
+        try {
+            ChildProgram.signal(process(member).pid(), signal);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public int stop(int member) {
+        resume(member);
+        process(member).destroy();
+        return ChildProgram.awaitExit(process(member));
+    }
+
+    @Override
+    public void kill(int member) {
+        paused.remove(member);
+        ChildProgram.awaitExit(process(member).destroyForcibly());
+    }
+
+    @Override public void await(String what, BooleanSupplier condition) { if (!Polling.isTrueWithin(PATIENCE, condition)) { throw new AssertionError("not within " + PATIENCE.toSeconds() + " s: " + what + logs()); } }
+
+@Override public String logs() {
+        StringBuilder text = new StringBuilder();
+        for (int member : processes.keySet()) {
+            text.append("\n--- m").append(member).append('\n');
+            try {
+                List<String> lines = Files.readAllLines(layout.log(member));
+                text.append(String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size())));
+            } catch (IOException e) {
+                text.append(e);
+            }
+        }
+        return text.toString();
+    }
+
+    /// Tests let processes halt on purpose, and check the exit code themselves.
+    @Override
+    public void check() {}
+
+    @Override
+    public void close() {
+        processes.values().forEach(Process::destroyForcibly);
+        processes.values().forEach(ChildProgram::awaitExit);
+    }
+}

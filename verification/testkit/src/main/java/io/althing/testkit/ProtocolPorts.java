@@ -1,0 +1,86 @@
+package io.althing.testkit;
+
+import io.althing.server.config.ProtocolFlags;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The protocols of a [TestCluster], with a free port for each address that a protocol listens on by
+/// default. The ports of one protocol are consecutive, because some clients compute one from another.
+final class ProtocolPorts {
+    private static final Pattern DEFAULT_URL = Pattern.compile("(tcp|udp)://127\\.0\\.0\\.1:(\\d+)");
+
+    private record Listener(int member, String protocol, String flag, String scheme, int port) {}
+
+    private final List<String> protocols = new ArrayList<>();
+    private final List<Listener> listeners = new ArrayList<>();
+    private final Set<Integer> membersWithout = new HashSet<>();
+
+    void enable(String protocol, int members) {
+        protocols.add(protocol);
+        List<ProtocolFlags.Flag> flags = ProtocolFlags.all().stream()
+                .filter(flag -> flag.module().name().equals(protocol) || protocol.equals("all"))
+                .filter(flag ->
+                        DEFAULT_URL.matcher(flag.setting().defaultValue()).matches())
+                .toList();
+        for (int member = 0; member < members; member++) {
+            List<Integer> free = consecutivePorts(flags.size());
+            // Flags with the same default port, such as those of DNS for TCP and UDP, share a port here too.
+            Map<String, Integer> byDefault = new HashMap<>();
+            for (ProtocolFlags.Flag flag : flags) {
+                Matcher url = DEFAULT_URL.matcher(flag.setting().defaultValue());
+                if (url.matches()) {
+                    byDefault.putIfAbsent(url.group(2), free.get(byDefault.size()));
+                    int port = byDefault.getOrDefault(url.group(2), 0);
+                    listeners.add(new Listener(member, flag.module().name(), flag.name(), url.group(1), port));
+                }
+            }
+        }
+    }
+
+    private static List<Integer> consecutivePorts(int count) {
+        List<Integer> ports = ClusterLayout.freePorts(count);
+        while (count > 0 && ports.getLast() - ports.getFirst() != count - 1) {
+            ports = ClusterLayout.freePorts(count);
+        }
+        return ports;
+    }
+
+    void disableAt(int member) {
+        membersWithout.add(member);
+    }
+
+    boolean areEnabledAt(int member) {
+        return !membersWithout.contains(member);
+    }
+
+    /// @param name of a protocol, for its first port, or of a flag
+    Optional<Integer> port(int member, String name) {
+        return listeners.stream()
+                .filter(each -> each.member() == member
+                        && (each.protocol().equals(name) || each.flag().equals(name)))
+                .map(Listener::port)
+                .findFirst();
+    }
+
+    /// Returns the flags for the protocols of a member, followed by the test's own flags.
+    List<String> flags(int member, List<String> own) {
+        if (protocols.isEmpty() || !areEnabledAt(member)) {
+            return own.stream()
+                    .filter(flag -> protocols.stream().noneMatch(name -> flag.startsWith("--" + name + "-")))
+                    .toList();
+        }
+        List<String> flags = new ArrayList<>(List.of("--protocols=" + String.join(",", protocols)));
+        listeners.stream()
+                .filter(each -> each.member() == member)
+                .forEach(each -> flags.add("--" + each.flag() + "=" + each.scheme() + "://127.0.0.1:" + each.port()));
+        flags.addAll(own);
+        return flags;
+    }
+}
