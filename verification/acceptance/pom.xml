@@ -122,10 +122,12 @@
             <configuration>
               <sources>
                 <source>../../core/backup/src/acceptance/java</source>
+                <source>../../features/coordination/src/acceptance/java</source>
                 <source>../../features/registry/src/acceptance/java</source>
                 <source>../../features/transactions/src/acceptance/java</source>
                 <source>../../programs/console/src/acceptance/java</source>
                 <source>../../protocols/etcd/src/acceptance/java</source>
+                <source>../../protocols/zookeeper/src/acceptance/java</source>
               </sources>
             </configuration>
           </execution>

@@ -46,12 +46,7 @@ class ConfigMigrationTest {
     Path folder;
 
     private static TestCluster member() {
-        return TestCluster.start(
-                1,
-                "--protocols=nacos,apollo",
-                "--nacos-listen-urls=tcp://127.0.0.1:0",
-                "--nacos-grpc-listen-urls=tcp://127.0.0.1:0",
-                "--apollo-listen-urls=tcp://127.0.0.1:0");
+        return TestCluster.inJvm(1).withProtocols("nacos", "apollo").startAll();
     }
 
     @BeforeAll

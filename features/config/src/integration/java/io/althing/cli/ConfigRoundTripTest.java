@@ -119,12 +119,7 @@ class ConfigRoundTripTest {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(
-                1,
-                "--protocols=nacos,apollo",
-                "--nacos-listen-urls=tcp://127.0.0.1:0",
-                "--nacos-grpc-listen-urls=tcp://127.0.0.1:0",
-                "--apollo-listen-urls=tcp://127.0.0.1:0");
+        cluster = TestCluster.inJvm(1).withProtocols("nacos", "apollo").startAll();
         althing = cluster.connect();
     }
 

@@ -15,7 +15,7 @@ class RedisLocksTest {
 
     @Test
     void locksAreListedWithHolderAndAgeButOtherKeysAreNot() throws IOException {
-        try (var cluster = TestCluster.start(1, "--protocols=redis", "--redis-listen-urls=tcp://127.0.0.1:0");
+        try (var cluster = TestCluster.inJvm(1).withProtocols("redis").startAll();
                 var redis = new RespClient(cluster.protocolPort(0, "redis"));
                 var althing = cluster.connect()) {
             redis.run("SET cached page EX 600");

@@ -54,8 +54,8 @@ class DatacentersTest {
 
     @BeforeAll
     static void connect() throws IOException {
-        remote = TestCluster.start(
-                1, "--datacenter=dc2", "--protocols=consul", "--consul-listen-urls=tcp://127.0.0.1:0");
+        remote =
+                TestCluster.inJvm(1, "--datacenter=dc2").withProtocols("consul").startAll();
         link = new Relay(remote.endpoint(0));
         Path file = folder.resolve("datacenters.yaml");
         Files.writeString(

@@ -131,7 +131,7 @@ class ZooKeeperTest {
     void clientsOfTheEnsembleContinueWithANewSession() throws Exception {
         Set<KeeperState> states = ConcurrentHashMap.newKeySet();
         try (TestCluster served =
-                        TestCluster.start(1, "--protocols=zookeeper", "--zookeeper-listen-urls=tcp://127.0.0.1:0");
+                        TestCluster.inJvm(1).withProtocols("zookeeper").startAll();
                 RealZooKeeper zooKeeper = new RealZooKeeper(directory.resolve("server"));
                 ZooKeeper old = new ZooKeeper(zooKeeper.address(), 10_000, event -> states.add(event.getState()))) {
             zooKeeper.fill();

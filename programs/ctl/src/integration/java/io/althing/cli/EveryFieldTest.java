@@ -95,7 +95,7 @@ class EveryFieldTest {
     @BeforeAll
     static void startWithUsers() {
         cluster = TestCluster.start(1, "--bcrypt-cost=4", "--health-check-networks=127.0.0.1");
-        TracedCluster.enableAuthentication(cluster);
+        FieldTrace.enableAuthentication(cluster);
         root = connect("root");
     }
 
@@ -110,7 +110,7 @@ class EveryFieldTest {
     }
 
     private static Althing connect(String user) {
-        return TracedCluster.connect(cluster, user);
+        return FieldTrace.connect(cluster, user);
     }
 
     private static FieldTrace trace(MethodDescriptor<? extends Message, ? extends Message> method) {

@@ -69,8 +69,8 @@ class EveryForeignFieldTest {
             var ran = CliRunner.of(cluster).run(command.split(" "));
             assertThat(ran.code()).as(ran.err()).isZero();
         }
-        TracedCluster.enableAuthentication(cluster);
-        root = TracedCluster.connect(cluster, "root");
+        FieldTrace.enableAuthentication(cluster);
+        root = FieldTrace.connect(cluster, "root");
     }
 
     /// Registers more instances than may expire at once.

@@ -57,8 +57,8 @@ class EveryStreamFieldTest {
     @BeforeAll
     static void startWithUsers() {
         cluster = TestCluster.start(1, "--bcrypt-cost=4");
-        TracedCluster.enableAuthentication(cluster);
-        root = TracedCluster.connect(cluster, "root");
+        FieldTrace.enableAuthentication(cluster);
+        root = FieldTrace.connect(cluster, "root");
     }
 
     @AfterAll

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.Waiting;
+import io.althing.testkit.TestCluster;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.net.URI;
@@ -225,5 +226,21 @@ final class FieldTrace {
                 .run((command + " -o json").split(" "));
         assertThat(ran.code()).as(ran.err()).isZero();
         return ran.out();
+    }
+
+    /// Adds the administrators `root` and `ann`. Without authentication, the fields with users stay
+    /// empty.
+    static void enableAuthentication(TestCluster cluster) {
+        try (Althing anonymous = cluster.connect()) {
+            anonymous.access().addRole("root").await();
+            anonymous.access().addUser("ann", PASSWORD).await();
+            anonymous.access().grantRole("ann", "root").await();
+        }
+        cluster.enableAuthentication(PASSWORD);
+    }
+
+    static Althing connect(TestCluster cluster, String user) {
+        return Althing.connect(
+                List.of(cluster.url(0)), AlthingOptions.defaults().login(user, PASSWORD));
     }
 }

@@ -67,12 +67,9 @@ class LimitsTest {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(
-                2,
-                "--bcrypt-cost=4",
-                "--protocols=zookeeper,consul",
-                "--zookeeper-listen-urls=tcp://127.0.0.1:0",
-                "--consul-listen-urls=tcp://127.0.0.1:0");
+        cluster = TestCluster.inJvm(2, "--bcrypt-cost=4")
+                .withProtocols("zookeeper", "consul")
+                .startAll();
         try (Althing anonymous = cluster.connect()) {
             anonymous.access().addUser("root", PASSWORD).await();
             anonymous.access().grantRole("root", "root").await();

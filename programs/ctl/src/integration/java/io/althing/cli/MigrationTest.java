@@ -41,8 +41,9 @@ class MigrationTest {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(
-                1, "--protocols=etcd,redis", "--redis-listen-urls=tcp://127.0.0.1:0", "--bcrypt-cost=4");
+        cluster = TestCluster.inJvm(1, "--bcrypt-cost=4")
+                .withProtocols("etcd", "redis")
+                .startAll();
     }
 
     @AfterAll

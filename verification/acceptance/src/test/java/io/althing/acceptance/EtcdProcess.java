@@ -3,6 +3,7 @@ package io.althing.acceptance;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.MemberPages;
 import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ public final class EtcdProcess implements AutoCloseable {
     }
 
     public static EtcdProcess start(Path root) throws IOException {
-        return start(INSTALLED, root, null);
+        return start(ForeignPrograms.find(INSTALLED).toString(), root, null);
     }
 
     /// Starts another program that supports etcd's flags.
@@ -34,7 +35,7 @@ public final class EtcdProcess implements AutoCloseable {
 
     /// Starts one with a snapshot that etcdctl restores.
     public static EtcdProcess restore(Path root, Path snapshot) throws IOException {
-        return start(INSTALLED, root, snapshot);
+        return start(ForeignPrograms.find(INSTALLED).toString(), root, snapshot);
     }
 
     private static EtcdProcess start(String program, Path root, @Nullable Path snapshot) throws IOException {

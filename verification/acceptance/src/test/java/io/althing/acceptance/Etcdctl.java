@@ -4,6 +4,7 @@ import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.ForeignPrograms;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /// etcd's command line, connected to a cluster of Althing or etcd.
@@ -34,7 +35,11 @@ public record Etcdctl(List<String> endpoints) {
     }
 
     public String runWith(String input, String... arguments) throws IOException {
-        return program(arguments).input(input).run().output();
+        return program(arguments)
+                .input(input)
+                .limit(Duration.ofMinutes(3))
+                .run()
+                .output();
     }
 
     /// Returns its output, with errors.

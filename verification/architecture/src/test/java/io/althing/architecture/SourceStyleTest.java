@@ -18,7 +18,7 @@ class SourceStyleTest {
     private static final int METHOD_LINES_MAX = 60;
     private static final int COLUMNS_MAX = 120;
     private static final long FILE_BYTES_MAX = 500_000;
-    private static final Path ROOT = root();
+    static final Path ROOT = root();
     private static final Pattern METHOD = Pattern.compile("^ {4,8}[\\w@<].*\\) *(throws [\\w., ]+)?\\{$");
     private static final Pattern NAMED_TEST = Pattern.compile("`(\\w+Test)\\.(\\w+)`");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#]+)(#[^)]*)?\\)");
@@ -37,7 +37,7 @@ class SourceStyleTest {
         return Files.exists(here.resolve("althing")) ? here : here.getParent().getParent();
     }
 
-    private static List<Path> files(String suffix) throws IOException {
+    static List<Path> files(String suffix) throws IOException {
         try (Stream<Path> all = Files.walk(ROOT)) {
             return all.filter(Files::isRegularFile)
                     .filter(file -> file.toString().endsWith(suffix))
@@ -60,8 +60,9 @@ class SourceStyleTest {
             List<String> lines = Files.readAllLines(file);
             boolean isTest = file.toString().matches(".*/src/(test|integration|acceptance)/.*");
             // Comments do not count, so that the limit is never a reason to shorten an explanation.
-            long codeLines =
-                    lines.stream().filter(line -> !line.strip().startsWith("//")).count();
+            long codeLines = lines.stream()
+                    .filter(line -> !line.strip().startsWith("//"))
+                    .count();
             if (codeLines > FILE_LINES_MAX && !isTest) {
                 findings.add(at(file, 0) + codeLines + " lines without comments; split it");
             }

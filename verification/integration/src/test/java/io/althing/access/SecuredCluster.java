@@ -13,7 +13,6 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +22,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /// A member with all protocols, authentication, and a user for each [Client].
 final class SecuredCluster implements AutoCloseable {
@@ -60,21 +58,16 @@ final class SecuredCluster implements AutoCloseable {
     private final Map<Client, String> tokens = new EnumMap<>(Client.class);
 
     SecuredCluster() throws IOException {
-        nacosGrpcPort = FreePorts.take(1).getFirst();
-        dnsPort = FreePorts.take(1).getFirst();
-        var ports = Stream.of("zookeeper", "consul", "kubernetes", "apollo", "nacos", "seata", "redis", "rocketmq")
-                .map(protocol -> "--" + protocol + "-listen-urls=tcp://127.0.0.1:0");
-        var flags = Stream.of(
-                "--bcrypt-cost=4",
-                "--protocols=zookeeper,consul,dns,kubernetes,apollo,nacos,seata,redis,rocketmq,terraform",
-                "--zookeeper-four-letter-words=*",
-                // Their writes would look like those of a refused request.
-                "--kubernetes-controllers=none",
-                "--nacos-grpc-listen-urls=tcp://127.0.0.1:" + nacosGrpcPort,
-                "--rocketmq-classic-listen-urls=tcp://127.0.0.1:0",
-                "--dns-listen-udp=udp://127.0.0.1:0",
-                "--dns-listen-tcp=tcp://127.0.0.1:" + dnsPort);
-        members = TestCluster.start(1, Stream.concat(ports, flags).toArray(String[]::new));
+        members = TestCluster.inJvm(
+                        1,
+                        "--bcrypt-cost=4",
+                        "--zookeeper-four-letter-words=*",
+                        // Their writes would look like those of a refused request.
+                        "--kubernetes-controllers=none")
+                .withProtocols("zookeeper,consul,dns,kubernetes,apollo,nacos,seata,redis,rocketmq,terraform".split(","))
+                .startAll();
+        nacosGrpcPort = members.protocolPort(0, "nacos-grpc-listen-urls");
+        dnsPort = members.protocolPort(0, "dns");
         try (var althing = members.connect()) {
             for (String user : List.of("root", "idle", "other", Client.VICTIM.user)) {
                 althing.access().addUser(user, Client.PASSWORD).await();
@@ -106,7 +99,7 @@ final class SecuredCluster implements AutoCloseable {
     }
 
     int port(String protocol) {
-        return members.protocolPort(0, protocol);
+        return members.server(0).protocolAddresses(protocol).getFirst().getPort();
     }
 
     int grpcPort(String protocol) {

@@ -29,12 +29,9 @@ class ClientVersionsTest {
     @BeforeAll
     static void start() {
         DownloadedClient.assumeAllowed();
-        cluster = TestCluster.start(
-                1,
-                "--protocols=etcd,zookeeper,consul,redis",
-                "--zookeeper-listen-urls=tcp://127.0.0.1:0",
-                "--consul-listen-urls=tcp://127.0.0.1:0",
-                "--redis-listen-urls=tcp://127.0.0.1:0");
+        cluster = TestCluster.inJvm(1)
+                .withProtocols("etcd", "zookeeper", "consul", "redis")
+                .startAll();
     }
 
     @AfterAll

@@ -18,7 +18,9 @@ final class ClusterLayout {
     final ProtocolPorts protocols = new ProtocolPorts();
     final List<IntFunction<List<String>>> moreFlags = new ArrayList<>();
     List<Integer> peerPorts;
-    String token = "test";
+
+    /// Empty for the default of the server.
+    String token;
 
     /// False if the members start with a copy of data, which already names the cluster.
     boolean isNew = true;
@@ -33,6 +35,7 @@ final class ClusterLayout {
         this.root = root;
         this.size = size;
         this.isInJvm = isInJvm;
+        this.token = isInJvm ? "" : "test";
         this.peerPorts = freePorts(size);
         this.clientPorts = freePorts(size);
     }
@@ -88,7 +91,10 @@ final class ClusterLayout {
             String founders = IntStream.range(0, size)
                     .mapToObj(each -> "m" + each + "=" + peerUrl(each))
                     .collect(Collectors.joining(","));
-            flags.addAll(List.of("--initial-cluster", founders, "--initial-cluster-token", token));
+            flags.addAll(List.of("--initial-cluster", founders));
+            if (!token.isEmpty()) {
+                flags.addAll(List.of("--initial-cluster-token", token));
+            }
         }
         if (isInJvm) {
             // Otherwise a test that adds a member would have to wait until the others have been connected for

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 sealed interface ClusterMembers permits JvmMembers, ProcessMembers {
     Duration PATIENCE = Duration.ofSeconds(60);
 
-/// Starts a member, and does not wait until it serves.
+    /// Starts a member, and does not wait until it serves.
     void start(int member, List<String> flags);
 
     boolean isRunning(int member);
@@ -32,11 +32,11 @@ sealed interface ClusterMembers permits JvmMembers, ProcessMembers {
     void check();
 
     /// @throws AssertionError if the condition is false for [#PATIENCE], or as [#check()] does
-void await(String what, BooleanSupplier condition);
+    void await(String what, BooleanSupplier condition);
 
-/// Returns the last lines of the members' logs, if they have their own.
-String logs();
+    /// Returns the last lines of the members' logs, if they have their own.
+    String logs();
 
-/// Ends all members.
+    /// Ends all members.
     void close();
 }

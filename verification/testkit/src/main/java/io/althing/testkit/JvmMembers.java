@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class JvmMembers implements ClusterMembers {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-private final int size;
+    private final int size;
     private final Map<Integer, AlthingServer> running = new ConcurrentSkipListMap<>();
 
     /// The faults of running members.
@@ -159,12 +159,25 @@ private final int size;
         }
     }
 
-    @Override public void await(String what, BooleanSupplier condition) { boolean isMet = Polling.isTrueWithin(PATIENCE, POLL_INTERVAL, () -> { check(); return condition.getAsBoolean(); });
-if (!isMet) { throw new AssertionError("not within " + PATIENCE.toSeconds() + " s: " + what + "; running members: " + running.keySet()); } }
+    @Override
+    public void await(String what, BooleanSupplier condition) {
+        boolean isMet = Polling.isTrueWithin(PATIENCE, POLL_INTERVAL, () -> {
+            check();
+            return condition.getAsBoolean();
+        });
+        if (!isMet) {
+            throw new AssertionError(
+                    "not within " + PATIENCE.toSeconds() + " s: " + what + "; running members: " + running.keySet());
+        }
+    }
 
-@Override public String logs() { return ""; }
+    @Override
+    public String logs() {
+        return "";
+    }
 
-@Override public void close() {
+    @Override
+    public void close() {
         faults.values().forEach(MemberFaults::resume);
         running.values().forEach(AlthingServer::stop);
         running.clear();

@@ -41,11 +41,24 @@ public final class MemberPages {
     }
 
     /// Waits for the metrics page of a running member, which may stall for longer than one request.
-static String awaitMetrics(String url) { String[] page = {""}; Polling.await("the metrics of " + url, () -> { page[0] = page(url, "/metrics"); return !page[0].isEmpty(); }); return page[0]; }
+    static String awaitMetrics(String url) {
+        String[] page = {""};
+        Polling.await("the metrics of " + url, () -> {
+            page[0] = page(url, "/metrics");
+            return !page[0].isEmpty();
+        });
+        return page[0];
+    }
 
-static void awaitEqualStates(List<String> urls) { Polling.await("equal state hashes on all members", () -> { List<String> hashes = urls.stream().map(MemberPages::stateHash).distinct().toList(); return hashes.size() == 1 && !hashes.getFirst().isEmpty(); }); }
+    static void awaitEqualStates(List<String> urls) {
+        Polling.await("equal state hashes on all members", () -> {
+            List<String> hashes =
+                    urls.stream().map(MemberPages::stateHash).distinct().toList();
+            return hashes.size() == 1 && !hashes.getFirst().isEmpty();
+        });
+    }
 
-public static boolean isHealthy(String url) {
+    public static boolean isHealthy(String url) {
         return page(url, "/health").contains("\"true\"");
     }
 

@@ -113,9 +113,15 @@ final class ProcessMembers implements ClusterMembers {
         ChildProgram.awaitExit(process(member).destroyForcibly());
     }
 
-    @Override public void await(String what, BooleanSupplier condition) { if (!Polling.isTrueWithin(PATIENCE, condition)) { throw new AssertionError("not within " + PATIENCE.toSeconds() + " s: " + what + logs()); } }
+    @Override
+    public void await(String what, BooleanSupplier condition) {
+        if (!Polling.isTrueWithin(PATIENCE, condition)) {
+            throw new AssertionError("not within " + PATIENCE.toSeconds() + " s: " + what + logs());
+        }
+    }
 
-@Override public String logs() {
+    @Override
+    public String logs() {
         StringBuilder text = new StringBuilder();
         for (int member : processes.keySet()) {
             text.append("\n--- m").append(member).append('\n');

@@ -44,7 +44,6 @@ import java.util.stream.Stream;
 /// [IllegalStateException]. Only one thread at a time may configure, start and stop members; the other
 /// methods are thread-safe.
 public final class TestCluster implements AutoCloseable {
-    
 
     /// Another process may take a free port before a member binds it.
     private static final int ATTEMPTS = 5;
@@ -374,8 +373,6 @@ public final class TestCluster implements AutoCloseable {
         });
         return found[0];
     }
-
-    
 
     /// Ends a session or lease, as the cluster does after its TTL without a heartbeat: the next
     /// waiter gets what it held, and its client does not know before its next request. So a test

@@ -68,8 +68,6 @@ final class ConsoleBrowser implements AutoCloseable {
                         .setTimeout(60_000));
     }
 
-    
-
     /// Opens a tab in a new browser context.
     Page page(String address) {
         return page(address, fresh -> {});

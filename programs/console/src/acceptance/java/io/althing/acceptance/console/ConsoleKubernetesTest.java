@@ -57,8 +57,7 @@ class ConsoleKubernetesTest {
     void aRolloutIsFollowedAndTakenBackFromTheHistory() throws Exception {
         try (http;
                 var browser = ConsoleBrowser.open();
-                var cluster =
-                        TestCluster.start(1, "--protocols=kubernetes", "--kubernetes-listen-urls=tcp://127.0.0.1:0");
+                var cluster = TestCluster.inJvm(1).withProtocols("kubernetes").startAll();
                 Page page = browser.page(cluster.endpoints().getFirst() + "/ui/#/kubernetes")) {
             expect(page.locator("[data-empty=kubernetes]")).containsText("create configmap");
             apply(cluster, "/apis/apps/v1", "deployments/web", DEPLOYMENT.formatted(1));

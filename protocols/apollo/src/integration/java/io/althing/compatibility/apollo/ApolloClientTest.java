@@ -54,7 +54,7 @@ class ApolloClientTest {
     @BeforeAll
     static void start() throws Exception {
         cluster =
-                TestCluster.start(3, "--protocols=apollo", "--apollo-listen-urls=tcp://127.0.0.1:0", "--bcrypt-cost=4");
+                TestCluster.inJvm(3, "--bcrypt-cost=4").withProtocols("apollo").startAll();
         createUsers("orders", "books", "shop", "stock", "payments");
         System.setProperty(
                 "apollo.config-service",

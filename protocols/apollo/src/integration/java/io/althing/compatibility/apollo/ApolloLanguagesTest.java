@@ -53,7 +53,7 @@ class ApolloLanguagesTest {
     @BeforeAll
     static void start() throws Exception {
         cluster =
-                TestCluster.start(1, "--protocols=apollo", "--apollo-listen-urls=tcp://127.0.0.1:0", "--bcrypt-cost=4");
+                TestCluster.inJvm(1, "--bcrypt-cost=4").withProtocols("apollo").startAll();
         try (Althing althing = cluster.connect()) {
             althing.kv().put("apollo-access-key/default/orders/1", KEY).await();
         }

@@ -65,7 +65,7 @@ class AccessKeysTest {
     }
 
     private static HttpResponse<String> signed(String path, String application, String key) throws Exception {
-        var headers = Signature.buildHttpHeaders(APOLLO.port.uri(path).toString(), application, key);
+        var headers = Signature.buildHttpHeaders(APOLLO.uri(path).toString(), application, key);
         return APOLLO.get(
                 path,
                 headers.entrySet().stream()

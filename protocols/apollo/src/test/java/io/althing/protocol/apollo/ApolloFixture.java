@@ -14,15 +14,12 @@ import io.althing.feature.config.state.ConfigRequest;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.platform.HttpPort;
 import io.althing.platform.Protocol;
-import io.althing.platform.ProtocolContext;
-import io.althing.platform.SoloMember;
-import io.althing.platform.TestOptions;
+import io.althing.platform.SoloServer;
 import io.althing.platform.settings.ProtocolSetting;
-import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,14 +32,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// The protocol over one member on a free port, and a client for it.
-final class ApolloFixture implements AutoCloseable {
+final class ApolloFixture extends SoloServer {
     private static final int SECONDS_MAX = 60;
     static final NamespaceId ORDERS = NamespaceId.of("orders", "application");
 
-    final SoloMember member = new SoloMember();
-    final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
     final Protocol protocol;
-    final HttpPort port;
+    private final String url;
     final HttpClient client = HttpClient.newHttpClient();
 
     ApolloFixture(Map<ProtocolSetting<?>, String> settings) {
@@ -50,9 +45,8 @@ final class ApolloFixture implements AutoCloseable {
         context.provide(ConfigPeriods.class, ConfigPeriods.DEFAULT);
         context.provide(SentReleases.class, new SentReleases());
         context.controllers().start("config", new ConfigFeature().controllers());
-        var module = new ApolloProtocolModule();
-        protocol = module.start(context, new ProtocolSettings(module.settings(), settings));
-        port = new HttpPort(protocol.httpEndpoints().getFirst());
+        protocol = start(new ApolloProtocolModule(), settings);
+        url = listen(protocol.httpEndpoints().getFirst());
     }
 
     /// Releases files of properties together.
@@ -75,12 +69,16 @@ final class ApolloFixture implements AutoCloseable {
                 .revision();
     }
 
+    URI uri(String path) {
+        return URI.create(url + path);
+    }
+
     ConfigReader reader() {
         return new ConfigReader(member.store().keys(ConfigModule.NUMBER));
     }
 
     HttpResponse<String> send(String method, String path, String body, String... headers) throws Exception {
-        var request = HttpRequest.newBuilder(port.uri(path)).method(method, HttpRequest.BodyPublishers.ofString(body));
+        var request = HttpRequest.newBuilder(uri(path)).method(method, HttpRequest.BodyPublishers.ofString(body));
         if (headers.length > 0) {
             request.headers(headers);
         }
@@ -107,7 +105,7 @@ final class ApolloFixture implements AutoCloseable {
     CompletableFuture<HttpResponse<String>> poll(String notifications) {
         String path = "/notifications/v2?appId=orders&cluster=default&notifications="
                 + URLEncoder.encode(notifications, StandardCharsets.UTF_8);
-        return client.sendAsync(HttpRequest.newBuilder(port.uri(path)).build(), HttpResponse.BodyHandlers.ofString());
+        return client.sendAsync(HttpRequest.newBuilder(uri(path)).build(), HttpResponse.BodyHandlers.ofString());
     }
 
     static HttpResponse<String> await(CompletableFuture<HttpResponse<String>> response) throws Exception {
@@ -117,9 +115,6 @@ final class ApolloFixture implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        port.close();
-        protocol.close();
-        context.close();
-        member.close();
+        super.close();
     }
 }

@@ -75,7 +75,7 @@ class ClientCallsTest {
         assertThat(apollo.get("/PROD/configs/orders/default/application").statusCode())
                 .isEqualTo(200);
         assertThat(apollo.json("/prod/services/config").toString())
-                .contains("\"homepageUrl\":\"" + apollo.port.uri("/prod/") + "\"");
+                .contains("\"homepageUrl\":\"" + apollo.uri("/prod/") + "\"");
     }
 
     @Test
@@ -134,7 +134,7 @@ class ClientCallsTest {
 
     @Test
     void aClientThatDisconnectsWaitsNoLonger() throws Exception {
-        var port = apollo.port.uri("/");
+        var port = apollo.uri("/");
         try (var socket = new Socket(port.getHost(), port.getPort())) {
             String request = "GET /notifications/v2?appId=orders&cluster=default&notifications="
                     + "%5B%7B%22namespaceName%22%3A%22application%22%7D%5D HTTP/1.1\r\nHost: localhost\r\n\r\n";
@@ -159,7 +159,7 @@ class ClientCallsTest {
     @Test
     void aMemberThatDoesNotRespondIsNotAmongTheServices() throws Exception {
         addSilentMember(apollo);
-        var port = apollo.port.uri("/");
+        var port = apollo.uri("/");
         try (var socket = new Socket(port.getHost(), port.getPort())) {
             // The client uses the host that this member advertises.
             String request = "GET /services/config HTTP/1.1\r\nHost: 10.1.2.3:8080\r\n\r\n";

@@ -95,7 +95,7 @@ class OpenApiTest {
         apollo.publish(ApolloFixture.ORDERS, "a=1");
         var edits = IntStream.range(0, 10)
                 .mapToObj(i -> apollo.client.sendAsync(
-                        HttpRequest.newBuilder(apollo.port.uri(NAMESPACE + "/items"))
+                        HttpRequest.newBuilder(apollo.uri(NAMESPACE + "/items"))
                                 .POST(HttpRequest.BodyPublishers.ofString(item("key" + i, "v")))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString()))

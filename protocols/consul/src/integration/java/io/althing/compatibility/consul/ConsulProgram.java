@@ -30,7 +30,6 @@ final class ConsulProgram implements AutoCloseable {
 
     private static final int STOP_SECONDS = 20;
 
-    private final PreparedCluster cluster = new PreparedCluster();
     private final ExecutorService agents =
             Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
     private final ServerSocket listener = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
@@ -60,7 +59,7 @@ final class ConsulProgram implements AutoCloseable {
         try (script;
                 BufferedReader in =
                         new BufferedReader(new InputStreamReader(script.getInputStream(), StandardCharsets.UTF_8))) {
-            try (ConfiguredAgent _ = new ConfiguredAgent(cluster, Path.of(in.readLine()))) {
+            try (ConfiguredAgent _ = new ConfiguredAgent(Path.of(in.readLine()))) {
                 in.readLine();
             } catch (IOException | RuntimeException e) {
                 script.getOutputStream().write((e + "\n").getBytes(StandardCharsets.UTF_8));
@@ -80,6 +79,5 @@ final class ConsulProgram implements AutoCloseable {
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
         }
-        cluster.close();
     }
 }

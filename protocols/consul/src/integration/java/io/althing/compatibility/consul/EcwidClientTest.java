@@ -28,7 +28,7 @@ class EcwidClientTest {
 
     @BeforeAll
     static void connect() {
-        cluster = TestCluster.start(1, "--protocols=consul", "--consul-listen-urls=tcp://127.0.0.1:0");
+        cluster = TestCluster.inJvm(1).withProtocols("consul").startAll();
         consul = new ConsulClient("127.0.0.1", cluster.protocolPort(0, "consul"));
     }
 

@@ -1,6 +1,7 @@
 package io.althing.compatibility.consul;
 
 import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ final class GoTests {
         GoTests tests = new GoTests(folder);
         RunningProgram build;
         try {
-            build = ChildProgram.of(List.of("go", "test", "-c", "-o", tests.program.toString(), name))
+            build = ChildProgram.of(ForeignPrograms.find("go"), "test", "-c", "-o", tests.program.toString(), name)
                     .in(folder)
                     .environment(environment)
                     .start();

@@ -31,7 +31,7 @@ class KiwiprojectClientTest {
 
     @BeforeAll
     static void connect() {
-        cluster = TestCluster.start(1, "--protocols=consul", "--consul-listen-urls=tcp://127.0.0.1:0");
+        cluster = TestCluster.inJvm(1).withProtocols("consul").startAll();
         consul = Consul.builder()
                 .withHostAndPort(HostAndPort.fromParts("127.0.0.1", cluster.protocolPort(0, "consul")))
                 // Longer than the queries of its caches.

@@ -7,6 +7,7 @@ import com.ecwid.consul.v1.ConsulClient;
 import com.ecwid.consul.v1.agent.model.NewService;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
@@ -34,8 +35,7 @@ class PrometheusTest {
         assumeTrue(!GoClientTest.IS_SHORT, "it takes a minute to build: run it with -Dconsul.tests=all");
         String problem = build();
         assumeTrue(problem.isEmpty(), () -> "Go and its module " + MODULE + " are needed: " + problem);
-        try (TestCluster cluster =
-                TestCluster.start(1, "--protocols=consul", "--consul-listen-urls=tcp://127.0.0.1:0")) {
+        try (TestCluster cluster = TestCluster.inJvm(1).withProtocols("consul").startAll()) {
             int port = cluster.protocolPort(0, "consul");
             ConsulClient consul = new ConsulClient("127.0.0.1", port);
             register(consul, 9100);
@@ -64,7 +64,7 @@ class PrometheusTest {
         Files.writeString(folder.resolve("go.mod"), "module discovery\n\ngo 1.25\n\nrequire " + MODULE + "\n");
         Map<String, String> offline = Map.of("GOFLAGS", "-mod=mod", "GONOSUMDB", "*", "GOPROXY", "off");
         try {
-            RunningProgram build = ChildProgram.of(List.of("go", "build", "-o", "sd", "."))
+            RunningProgram build = ChildProgram.of(ForeignPrograms.find("go"), "build", "-o", "sd", ".")
                     .in(folder)
                     .environment(offline)
                     .start();

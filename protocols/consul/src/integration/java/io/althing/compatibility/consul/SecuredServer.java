@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
-import io.althing.client.Althing;
 import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
@@ -56,24 +55,12 @@ record SecuredServer(int http, int dns, AutoCloseable owner) implements AutoClos
 
     /// Has no token yet.
     static SecuredServer member(String... flags) throws IOException {
-        int dns = FreePorts.take(1).getFirst();
-        var cluster = TestCluster.start(
-                1,
-                Stream.concat(
-                                Stream.of(flags),
-                                Stream.of(
-                                        "--protocols=etcd,consul,dns",
-                                        "--bcrypt-cost=4",
-                                        "--consul-listen-urls=tcp://127.0.0.1:0",
-                                        "--dns-listen-udp=udp://127.0.0.1:0",
-                                        "--dns-listen-tcp=tcp://127.0.0.1:" + dns))
-                        .toArray(String[]::new));
-        try (Althing althing = cluster.connect()) {
-            althing.access().addUser("root", "secret").await();
-            althing.access().grantRole("root", "root").await();
-            althing.access().enable().await();
-        }
-        return new SecuredServer(cluster.protocolPort(0, "consul"), dns, cluster);
+        var cluster = TestCluster.inJvm(1, flags)
+                .withFlags("--bcrypt-cost=4")
+                .withProtocols("consul", "dns")
+                .startAll()
+                .enableAuthentication("secret");
+        return new SecuredServer(cluster.protocolPort(0, "consul"), cluster.protocolPort(0, "dns"), cluster);
     }
 
     SecuredServer bootstrapped() {

@@ -35,7 +35,7 @@ class SpringCloudTest {
 
     @BeforeAll
     static void startCluster() {
-        cluster = TestCluster.start(3, "--protocols=consul", "--consul-listen-urls=tcp://127.0.0.1:0");
+        cluster = TestCluster.inJvm(3).withProtocols("consul").startAll();
     }
 
     @AfterAll

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.ecwid.consul.v1.ConsulClient;
 import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.ForeignPrograms;
 import io.althing.testkit.process.Polling;
 import io.althing.testkit.process.RunningProgram;
 import java.io.IOException;
@@ -45,8 +46,7 @@ class TerraformTest {
     @Test
     void oneRunAtATimeChangesTheState() throws IOException {
         assumeTrue(isInstalled(), "terraform is needed on PATH");
-        try (TestCluster cluster =
-                TestCluster.start(1, "--protocols=consul", "--consul-listen-urls=tcp://127.0.0.1:0")) {
+        try (TestCluster cluster = TestCluster.inJvm(1).withProtocols("consul").startAll()) {
             int port = cluster.protocolPort(0, "consul");
             Files.writeString(folder.resolve("main.tf"), CONFIGURATION.formatted(port));
             assertThat(run("init")).contains("Successfully configured the backend");
@@ -79,7 +79,8 @@ class TerraformTest {
     }
 
     private RunningProgram terraform(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of("terraform"));
+        List<String> command =
+                new ArrayList<>(List.of(ForeignPrograms.find("terraform").toString()));
         command.addAll(List.of(arguments));
         command.add("-no-color");
         return ChildProgram.of(command)

@@ -5,31 +5,9 @@ import com.google.gson.JsonParser;
 import io.althing.feature.registry.service.healthcheck.MemberLiveness;
 import io.althing.feature.registry.service.healthcheck.MemberNode;
 import io.althing.platform.Protocol;
-import io.althing.platform.ProtocolContext;
-import io.althing.platform.SoloMember;
-import io.althing.platform.TestOptions;
-import io.althing.platform.endpoint.ClientConnection;
-import io.althing.platform.endpoint.HttpEndpoint;
-import io.althing.platform.endpoint.HttpExchange;
+import io.althing.platform.SoloServer;
 import io.althing.platform.metrics.PrometheusText;
-import io.althing.platform.settings.ProtocolSettings;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.FullHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
-import io.netty.handler.codec.http.HttpObjectAggregator;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.HttpUtil;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -37,93 +15,25 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /// The protocol over one member on a free port, and a client for it.
-public final class ConsulFixture implements AutoCloseable {
-    public final SoloMember member = new SoloMember();
-    public final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
+public final class ConsulFixture extends SoloServer {
+
     public final Protocol protocol;
     public final HttpClient client = HttpClient.newHttpClient();
 
-    /// Where the protocol believes that requests come from.
-    public volatile String clientAddress = "127.0.0.1";
-
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final Channel port;
+    private final String url;
 
     public ConsulFixture() {
-        var module = new ConsulProtocolModule();
-        try {
-            protocol = module.start(context, new ProtocolSettings(module.settings(), Map.of()));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        protocol = start(new ConsulProtocolModule(), Map.of());
         context.controllers().start("registry", List.of(MemberNode.SPEC, MemberLiveness.SPEC));
-        HttpEndpoint endpoint = protocol.httpEndpoints().getFirst();
-        port = new ServerBootstrap()
-                .group(loops)
-                .channel(NioServerSocketChannel.class)
-                .childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        channel.pipeline()
-                                .addLast(
-                                        new HttpServerCodec(),
-                                        new HttpObjectAggregator(endpoint.bodyBytesMax()),
-                                        new Connection(endpoint));
-                    }
-                })
-                .bind("127.0.0.1", 0)
-                .syncUninterruptibly()
-                .channel();
+        url = listen(protocol.httpEndpoints().getFirst());
         // The first request registers the node of the member, which later ones expect.
         getLater("/v1/status/leader").join();
     }
 
-    /// Does what the server does for a connection.
-    private final class Connection extends SimpleChannelInboundHandler<FullHttpRequest> {
-        private final HttpEndpoint endpoint;
-        private Runnable disconnected = () -> {};
-
-        Connection(HttpEndpoint endpoint) {
-            this.endpoint = endpoint;
-        }
-
-        @Override
-        protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-            endpoint.handler().accept(new HttpExchange() {
-                @Override
-                public FullHttpRequest request() {
-                    return request;
-                }
-
-                @Override
-                public ClientConnection client() {
-                    return new ClientConnection(clientAddress, "");
-                }
-
-                @Override
-                public void respond(FullHttpResponse response) {
-                    HttpUtil.setContentLength(response, response.content().readableBytes());
-                    context.writeAndFlush(response);
-                }
-
-                @Override
-                public void onDisconnect(Runnable task) {
-                    disconnected = task;
-                }
-            });
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            disconnected.run();
-        }
-    }
-
     public URI uri(String path) {
-        return URI.create("http://127.0.0.1:" + ((InetSocketAddress) port.localAddress()).getPort() + path);
+        return URI.create(url + path);
     }
 
     public HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
@@ -166,10 +76,6 @@ public final class ConsulFixture implements AutoCloseable {
     @Override
     public void close() {
         client.shutdownNow();
-        port.close().syncUninterruptibly();
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
-        protocol.close();
-        context.close();
-        member.close();
+        super.close();
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolOptions;
 import io.althing.platform.SoloMember;
+import io.althing.platform.SoloServer;
 import io.althing.platform.grpc.CoalescingBufferAllocator;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
@@ -37,8 +38,7 @@ public class GrpcFixture implements BeforeEachCallback, AfterEachCallback {
 
     private final EtcdOptions options;
     private final ProtocolOptions protocolOptions;
-    private SoloMember member;
-    private ProtocolContext protocols;
+    private SoloServer solo;
     private EtcdProtocol etcd;
     private Server server;
     private ManagedChannel channel;
@@ -54,9 +54,8 @@ public class GrpcFixture implements BeforeEachCallback, AfterEachCallback {
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        member = new SoloMember();
-        protocols = new ProtocolContext(member, protocolOptions);
-        etcd = new EtcdProtocol(protocols, options, member.temporary);
+        solo = new SoloServer(protocolOptions);
+        etcd = solo.closedLater(new EtcdProtocol(solo.context, options, solo.member.temporary));
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor()
@@ -64,7 +63,7 @@ public class GrpcFixture implements BeforeEachCallback, AfterEachCallback {
                 .addTransportFilter(CoalescingBufferAllocator.transportFilter())
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX);
         etcd.services().forEach(builder::addService);
-        moreServices(protocols).forEach(builder::addService);
+        moreServices(solo.context).forEach(builder::addService);
         try {
             server = builder.build().start();
         } catch (IOException e) {
@@ -87,21 +86,19 @@ public class GrpcFixture implements BeforeEachCallback, AfterEachCallback {
     public void afterEach(ExtensionContext context) {
         channel.shutdownNow();
         server.shutdownNow();
-        etcd.close();
-        protocols.close();
-        member.close();
+        solo.close();
     }
 
     public SoloMember member() {
-        return member;
+        return solo.member;
     }
 
     public void drain() {
-        protocols.drain();
+        solo.context.drain();
     }
 
     Executor timers() {
-        return protocols.timers();
+        return solo.context.timers();
     }
 
     int port() {

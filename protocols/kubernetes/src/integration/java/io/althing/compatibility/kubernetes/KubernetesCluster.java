@@ -45,15 +45,10 @@ public final class KubernetesCluster implements AutoCloseable {
     ///
     /// @param flags more flags of each member
     public KubernetesCluster(int size, String... flags) {
-        this.members = TestCluster.start(
-                size,
-                Stream.concat(
-                                Stream.of(
-                                        "--protocols=kubernetes",
-                                        "--kubernetes-listen-urls=tcp://127.0.0.1:0",
-                                        "--bcrypt-cost=4"),
-                                Stream.of(flags))
-                        .toArray(String[]::new));
+        this.members = TestCluster.inJvm(size, "--bcrypt-cost=4")
+                .withProtocols("kubernetes")
+                .withFlags(flags)
+                .startAll();
         try {
             this.folder = Files.createTempDirectory("althing-kubernetes");
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.althing.compatibility.nacos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,11 +28,11 @@ class NacosClientTest {
     private static final String FILE =
             "/nacos/v1/cs/configs?dataId=" + ConfigProgram.FILE + "&group=" + ConfigProgram.GROUP;
 
-    private static NacosCluster cluster;
+    private static TestCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
-        cluster = NacosCluster.withLeaderWithoutProtocol();
+        cluster = NacosSetup.withLeaderWithoutProtocol();
     }
 
     @AfterAll
@@ -52,14 +53,14 @@ class NacosClientTest {
     }
 
     private static HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create("http://" + cluster.addresses() + path));
+        return HttpRequest.newBuilder(URI.create("http://" + NacosSetup.addresses(cluster) + path));
     }
 
     @Order(1)
     @ParameterizedTest
     @EnumSource(names = {"NACOS_2", "NACOS_3"})
     void configurationIsPublishedReadFollowedAndRemoved(ClientVersion version) throws Exception {
-        version.run(ConfigProgram.class, cluster.addresses(), () -> {
+        version.run(ConfigProgram.class, NacosSetup.addresses(cluster), () -> {
             assertThat(send(request(FILE))).isEqualTo("200 a: 2");
             // The address that the clients give themselves: any of this machine.
             String beta = send(request(FILE)
@@ -78,25 +79,27 @@ class NacosClientTest {
     @ParameterizedTest
     @EnumSource(names = {"NACOS_2", "NACOS_3"})
     void instancesAreRegisteredFollowedAndEndWithTheirConnection(ClientVersion version) throws Exception {
-        version.run(NamingProgram.class, cluster.addresses(), () -> {});
+        version.run(NamingProgram.class, NacosSetup.addresses(cluster), () -> {});
     }
 
     @Order(2)
     @ParameterizedTest
     @EnumSource(names = {"NACOS_2", "NACOS_3"})
     void aUserChangesOnlyWhatItsRoleAllows(ClientVersion version) throws Exception {
-        cluster.turnAuthenticationOn(
-                LoginProgram.USER, LoginProgram.PASSWORD, "config/default/" + LoginProgram.GROUP + "/");
-        version.run(LoginProgram.class, cluster.addresses(), () -> {});
+        NacosSetup.turnAuthenticationOn(
+                cluster, LoginProgram.USER, LoginProgram.PASSWORD, "config/default/" + LoginProgram.GROUP + "/");
+        version.run(LoginProgram.class, NacosSetup.addresses(cluster), () -> {});
     }
 
     @Order(3)
     @Test
     void aUserAboveItsLimitIsRefused() throws Exception {
-        cluster.turnAuthenticationOn(
-                LoginProgram.USER, LoginProgram.PASSWORD, "config/default/" + LoginProgram.GROUP + "/");
+        NacosSetup.turnAuthenticationOn(
+                cluster, LoginProgram.USER, LoginProgram.PASSWORD, "config/default/" + LoginProgram.GROUP + "/");
         var limits = List.of(1L, 0L).iterator();
         ClientVersion.NACOS_3.run(
-                LimitedProgram.class, cluster.addresses(), () -> cluster.limit(LoginProgram.USER, limits.next()));
+                LimitedProgram.class,
+                NacosSetup.addresses(cluster),
+                () -> NacosSetup.limit(cluster, LoginProgram.USER, limits.next()));
     }
 }

@@ -21,7 +21,7 @@ class NacosCrashTest {
     void noReleaseIsLostAndNoOlderOneIsSeenWhenTheLeaderIsKilled(@TempDir Path folder) throws Exception {
         try (var cluster =
                 TestCluster.ofProcesses(folder, MEMBERS).withProtocols("nacos").startAll()) {
-            String addresses = String.join(",", cluster.protocolAddresses("nacos"));
+            String addresses = NacosSetup.addresses(cluster);
             int leader = cluster.leader();
             ClientVersion.NACOS_3.run(CrashProgram.class, addresses, () -> cluster.kill(leader));
             try (Althing althing = cluster.connect()) {

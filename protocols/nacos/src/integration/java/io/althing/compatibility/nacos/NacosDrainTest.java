@@ -2,6 +2,7 @@ package io.althing.compatibility.nacos;
 
 import io.althing.client.Althing;
 import io.althing.client.discovery.ServiceInstance;
+import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class NacosDrainTest {
     @Test
     void aDrainHoldsWhenTheClientRegistersAgain() throws Exception {
-        try (var cluster = new NacosCluster(1);
+        try (var cluster = TestCluster.inJvm(1).withProtocols("nacos").startAll();
                 Althing operator = cluster.connect()) {
             Supplier<List<ServiceInstance>> instances = () ->
                     operator.serviceAdmin().report(DrainProgram.SERVICE).await().instances();
@@ -27,7 +28,9 @@ class NacosDrainTest {
             var events = List.of(drain, awaitRemoval).iterator();
 
             ClientVersion.NACOS_3.run(
-                    DrainProgram.class, cluster.addresses(), () -> events.next().run());
+                    DrainProgram.class,
+                    NacosSetup.addresses(cluster),
+                    () -> events.next().run());
         }
     }
 }

@@ -3,6 +3,7 @@ package io.althing.compatibility.nacos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.ChildProgram;
 import io.althing.testkit.process.DownloadedClient;
 import io.althing.testkit.process.ForeignPrograms;
@@ -47,7 +48,7 @@ class NacosLanguagesTest {
     @TempDir
     private static Path folder;
 
-    private static NacosCluster cluster;
+    private static TestCluster cluster;
 
     private interface Run {
         void run(String name) throws Exception;
@@ -55,11 +56,15 @@ class NacosLanguagesTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = NacosCluster.withLeaderWithoutProtocol();
-        cluster.turnAuthenticationOn(LoginProgram.USER, LoginProgram.PASSWORD, "");
+        cluster = NacosSetup.withLeaderWithoutProtocol();
+        NacosSetup.turnAuthenticationOn(cluster, LoginProgram.USER, LoginProgram.PASSWORD, "");
         begin("java14", name -> java(ClientVersion.NACOS_1, HeartbeatProgram.class, name));
-        begin("java21", _ -> ClientVersion.NACOS_2_1.run(PersistentProgram.class, cluster.addresses(), () -> {}));
-        begin("sentinel", _ -> ClientVersion.NACOS_1.run(SentinelProgram.class, cluster.addresses(), () -> {}));
+        begin(
+                "java21",
+                _ -> ClientVersion.NACOS_2_1.run(PersistentProgram.class, NacosSetup.addresses(cluster), () -> {}));
+        begin(
+                "sentinel",
+                _ -> ClientVersion.NACOS_1.run(SentinelProgram.class, NacosSetup.addresses(cluster), () -> {}));
         begin("python1", name -> script(name, true, Map.of(), ForeignPrograms.pythonWith("nacos"), "http_client.py"));
         begin("node", name -> script(name, true, Map.of(), ForeignPrograms.nodeWith("nacos"), "client.js"));
         begin("node22", name -> {
@@ -105,7 +110,7 @@ class NacosLanguagesTest {
 
     private static void java(ClientVersion version, Class<? extends ClientProgram> program, String name)
             throws Exception {
-        version.run(program, cluster.addresses(), () -> disturb(name, true));
+        version.run(program, NacosSetup.addresses(cluster), () -> disturb(name, true));
     }
 
     private static Path copy(String name, String file) throws IOException {
@@ -142,7 +147,7 @@ class NacosLanguagesTest {
 
     private static void run(String name, boolean beats, ChildProgram client) throws IOException {
         Path errors = folder.resolve(name).resolve("errors.txt");
-        client.arguments(cluster.addresses(), LoginProgram.USER, LoginProgram.PASSWORD, name);
+        client.arguments(NacosSetup.addresses(cluster), LoginProgram.USER, LoginProgram.PASSWORD, name);
         Process program = client.in(errors.getParent()).errorsTo(errors).startPiped();
         PROCESSES.add(program);
         try {
@@ -180,7 +185,8 @@ class NacosLanguagesTest {
 
     private static String send(String method, String target) {
         String login = "&username=" + LoginProgram.USER + "&password=" + LoginProgram.PASSWORD;
-        var request = HttpRequest.newBuilder(URI.create("http://" + cluster.addresses() + "/nacos" + target + login))
+        var request = HttpRequest.newBuilder(
+                        URI.create("http://" + NacosSetup.addresses(cluster) + "/nacos" + target + login))
                 .method(method, HttpRequest.BodyPublishers.noBody());
         try (var client = HttpClient.newHttpClient()) {
             return client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())

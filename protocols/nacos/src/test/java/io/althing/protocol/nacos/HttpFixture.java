@@ -2,12 +2,8 @@ package io.althing.protocol.nacos;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.althing.platform.HttpPort;
-import io.althing.platform.Protocol;
-import io.althing.platform.ProtocolContext;
-import io.althing.platform.SoloMember;
-import io.althing.platform.TestOptions;
-import io.althing.platform.settings.ProtocolSettings;
+import io.althing.platform.SoloServer;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -15,12 +11,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /// A member with Nacos' port for HTTP.
-final class HttpFixture implements AutoCloseable {
-    final SoloMember member = new SoloMember();
-    final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
-    private final NacosProtocolModule module = new NacosProtocolModule();
-    private final Protocol protocol = module.start(context, new ProtocolSettings(module.settings(), Map.of()));
-    private final HttpPort port = new HttpPort(protocol.httpEndpoints().getFirst());
+final class HttpFixture extends SoloServer {
+    private final String url =
+            listen(start(new NacosProtocolModule(), Map.of()).httpEndpoints().getFirst());
     private final HttpClient client = HttpClient.newHttpClient();
 
     /// Returns the status and the body.
@@ -35,7 +28,7 @@ final class HttpFixture implements AutoCloseable {
 
     CompletableFuture<HttpResponse<byte[]>> exchange(
             String method, String path, String type, byte[] body, String... headers) {
-        var request = HttpRequest.newBuilder(port.uri("/nacos" + path))
+        var request = HttpRequest.newBuilder(URI.create(url + "/nacos" + path))
                 .header("Content-Type", type)
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
         if (headers.length > 0) {
@@ -47,9 +40,6 @@ final class HttpFixture implements AutoCloseable {
     @Override
     public void close() {
         client.shutdownNow();
-        port.close();
-        protocol.close();
-        context.close();
-        member.close();
+        super.close();
     }
 }

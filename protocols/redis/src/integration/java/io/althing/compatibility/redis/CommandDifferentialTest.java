@@ -35,7 +35,7 @@ class CommandDifferentialTest {
         var differences = new TreeMap<String, String>();
         try (var valkey = ValkeyProcess.start(program, folder);
                 var real = new RespClient(valkey.port());
-                var ours = RedisCluster.connect(version - 2)) {
+                var ours = SharedRedis.connect(version - 2)) {
             for (var client : List.of(real, ours)) {
                 client.run("HELLO " + version);
             }

@@ -29,7 +29,9 @@ class RedisOperationsTest {
 
     @Test
     void oldVersionsAreCompactedWithoutARequest() throws IOException {
-        try (var cluster = RedisCluster.start(1, "--redis-history-mib=1");
+        try (var cluster = TestCluster.inJvm(1, "--redis-history-mib=1")
+                        .withProtocols("redis")
+                        .startAll();
                 var client = new RespClient(cluster.protocolPort(0, "redis"))) {
             for (int i = 0; i < 30; i++) {
                 client.call("SET", "k", i + "x".repeat(100_000));
@@ -42,7 +44,9 @@ class RedisOperationsTest {
     @Test
     void aUserGetsOnlyTheMessagesThatItMayReadAndIsDisconnectedWhenItLosesAChannel() throws Exception {
         var channels = KeyRange.prefix(Bytes.utf8("redis/channels/shop"));
-        try (var cluster = RedisCluster.start(1, "--bcrypt-cost=4");
+        try (var cluster = TestCluster.inJvm(1, "--bcrypt-cost=4")
+                        .withProtocols("redis")
+                        .startAll();
                 var root = new RespClient(cluster.protocolPort(0, "redis"));
                 var shop = new RespClient(cluster.protocolPort(0, "redis"))) {
             // A connection that begins with silence is closed.
@@ -128,7 +132,7 @@ class RedisOperationsTest {
 
     @Test
     void aLockOutlastsAJumpOfAllClocksAndAMemberThatIsCutOffServesNothing() throws IOException {
-        try (var cluster = RedisCluster.start(3)) {
+        try (var cluster = TestCluster.inJvm(3).withProtocols("redis").startAll()) {
             int leader = cluster.leader();
             try (var old = new RespClient(cluster.protocolPort(leader, "redis"));
                     var subscriber = new RespClient(cluster.protocolPort(leader, "redis"));

@@ -33,8 +33,8 @@ class RedisProtocolTest {
 
     @BeforeEach
     void connect() throws IOException {
-        one = RedisCluster.connect(0);
-        other = RedisCluster.connect(1);
+        one = SharedRedis.connect(0);
+        other = SharedRedis.connect(1);
         assertThat(one.run("FLUSHALL")).isEqualTo("+OK");
     }
 
@@ -104,7 +104,7 @@ class RedisProtocolTest {
 
     @Test
     void aWaiterThatHasLeftTakesNoElement() throws IOException {
-        try (var waiter = RedisCluster.connect(0)) {
+        try (var waiter = SharedRedis.connect(0)) {
             waiter.send("CLIENT SETNAME waiter\r\nBLPOP list 0\r\n");
             waiter.read();
             assertThat(one.run("BLPOP list 0.1")).isEqualTo("*-1");
@@ -183,7 +183,7 @@ class RedisProtocolTest {
 
     @Test
     void aSubscriberThatDoesNotReadIsDisconnected() throws IOException {
-        try (var idle = RedisCluster.connect(0)) {
+        try (var idle = SharedRedis.connect(0)) {
             idle.run("SUBSCRIBE flood");
             other.run("SUBSCRIBE flood");
             String message = "x".repeat(500_000);
@@ -246,7 +246,7 @@ class RedisProtocolTest {
 
     @Test
     void theCommandLineClientGetsItsAnswers() throws IOException {
-        String port = Integer.toString(RedisCluster.shared().protocolPort(2, "redis"));
+        String port = Integer.toString(SharedRedis.shared().protocolPort(2, "redis"));
         ChildProgram cli = ChildProgram.of(ForeignPrograms.find("valkey-cli"), "-3", "-p", port, "-n", "2")
                 .input("set k v\ninfo\nconfig get data*\nclient setname me\nclient list\ncommand info get\nsadd s a\n");
         assertThat(cli.run().output())

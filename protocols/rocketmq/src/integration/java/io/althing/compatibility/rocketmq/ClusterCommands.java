@@ -17,29 +17,20 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.testkit.LeaderChoice;
 import io.althing.testkit.TestCluster;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /// Runs a cluster for [RocketMqCluster], with class loaders that do not have the client. They share only
 /// classes of the JDK, so requests are texts.
 public final class ClusterCommands implements UnaryOperator<String> {
-    /// The member that has the protocol off, if any.
-    private int withoutProtocol = -1;
 
     private final TestCluster cluster;
 
     public ClusterCommands(boolean createsTopics) {
-        var flags = List.of(
-                "--protocols=rocketmq",
-                "--bcrypt-cost=4",
-                "--rocketmq-create-topics=" + createsTopics,
-                "--rocketmq-listen-urls=tcp://127.0.0.1:0",
-                "--rocketmq-classic-listen-urls=tcp://127.0.0.1:0");
-        cluster = TestCluster.start(3, member -> member == withoutProtocol ? List.of() : flags);
+        cluster = TestCluster.inJvm(3, "--bcrypt-cost=4", "--rocketmq-create-topics=" + createsTopics)
+                .withProtocols("rocketmq")
+                .startAll();
     }
 
     @Override
@@ -47,8 +38,8 @@ public final class ClusterCommands implements UnaryOperator<String> {
         String[] words = command.split(" ");
         try {
             return switch (words[0]) {
-                case "endpoints" -> endpoints(1);
-                case "name-servers" -> endpoints(0);
+                case "endpoints" -> String.join(";", cluster.protocolAddresses("rocketmq-listen-urls"));
+                case "name-servers" -> String.join(";", cluster.protocolAddresses("rocketmq-classic-listen-urls"));
                 case "client-url" -> cluster.endpoint(cluster.leader()).toString();
                 case "create-topic" -> {
                     var topic = new Topic(
@@ -70,9 +61,9 @@ public final class ClusterCommands implements UnaryOperator<String> {
                     yield Integer.toString(leader);
                 }
                 case "turn-off-at-leader" -> {
-                    withoutProtocol = (cluster.leader() + 1) % cluster.size();
+                    int withoutProtocol = (cluster.leader() + 1) % cluster.size();
                     cluster.stop(withoutProtocol);
-                    cluster.restart(withoutProtocol);
+                    cluster.withoutProtocolsAt(withoutProtocol).restart(withoutProtocol);
                     LeaderChoice.move(cluster, withoutProtocol);
                     yield "";
                 }
@@ -113,23 +104,6 @@ public final class ClusterCommands implements UnaryOperator<String> {
         var applied = new CompletableFuture<Object>();
         cluster.member(cluster.leader()).write(change.onBehalfOf(Caller.of(User.ROOT)), applied::complete);
         return applied.get(60, TimeUnit.SECONDS).toString();
-    }
-
-    /// The leader first.
-    ///
-    /// @param port 0 for that of classic clients, 1 for gRPC
-    private String endpoints(int port) {
-        int leader = cluster.leader();
-        return IntStream.range(0, cluster.size())
-                .filter(member -> cluster.isRunning(member) && member != withoutProtocol)
-                .boxed()
-                .sorted((one, other) -> Boolean.compare(other == leader, one == leader))
-                .map(member -> "127.0.0.1:"
-                        + cluster.server(member)
-                                .protocolAddresses("rocketmq")
-                                .get(port)
-                                .getPort())
-                .collect(Collectors.joining(";"));
     }
 
     private String send(MessagingOperation operation) throws Exception {

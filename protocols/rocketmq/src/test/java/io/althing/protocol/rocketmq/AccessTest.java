@@ -10,12 +10,12 @@ import apache.rocketmq.v2.MessageType;
 import apache.rocketmq.v2.QueryRouteRequest;
 import apache.rocketmq.v2.SendMessageRequest;
 import com.google.protobuf.ByteString;
-import io.althing.platform.HttpPort;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -91,10 +91,10 @@ class AccessTest {
 
     private HttpResponse<String> secret(String user, String authorization) throws Exception {
         var handler = fixture.protocol.httpRoutes().getFirst().handler();
-        try (var port = new HttpPort(new HttpEndpoint(null, 1 << 10, handler));
-                var client = HttpClient.newHttpClient()) {
+        String url = fixture.listen(new HttpEndpoint(null, 1 << 10, handler));
+        try (var client = HttpClient.newHttpClient()) {
             return client.send(
-                    HttpRequest.newBuilder(port.uri("/rocketmq/access-keys/" + user))
+                    HttpRequest.newBuilder(URI.create(url + "/rocketmq/access-keys/" + user))
                             .header("Authorization", authorization)
                             .build(),
                     HttpResponse.BodyHandlers.ofString());

@@ -15,9 +15,7 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
-import io.althing.platform.ProtocolContext;
-import io.althing.platform.SoloMember;
-import io.althing.platform.TestOptions;
+import io.althing.platform.SoloServer;
 import io.althing.platform.controller.ControllerContext;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -25,13 +23,12 @@ import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.MetadataUtils;
-import java.io.IOException;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /// A single member with the protocol and the topic `orders`, and clients without a network.
-final class RocketMqFixture implements AutoCloseable {
+final class RocketMqFixture extends SoloServer {
     static final Resource TOPIC = Resource.newBuilder().setName("orders").build();
     static final Resource GROUP = Resource.newBuilder().setName("mail").build();
     static final MessageQueue QUEUE = MessageQueue.newBuilder().setTopic(TOPIC).build();
@@ -39,14 +36,12 @@ final class RocketMqFixture implements AutoCloseable {
             .addAddresses(Address.newBuilder().setHost("127.0.0.1").setPort(8081))
             .build();
 
-    final SoloMember member = new SoloMember();
-    final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
     final RocketMqProtocol protocol;
     private final Server server;
     private final ManagedChannel channel;
 
     RocketMqFixture(boolean createsTopics) throws Exception {
-        protocol = new RocketMqProtocol(context, createsTopics, "");
+        protocol = closedLater(new RocketMqProtocol(context, createsTopics, ""));
         context.controllers().start("messaging", new MessagingFeature().controllers());
         String name = UUID.randomUUID().toString();
         var builder = InProcessServerBuilder.forName(name).directExecutor();
@@ -95,11 +90,9 @@ final class RocketMqFixture implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         channel.shutdownNow();
         server.shutdownNow();
-        protocol.close();
-        context.close();
-        member.close();
+        super.close();
     }
 }

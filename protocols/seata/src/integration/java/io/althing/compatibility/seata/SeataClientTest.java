@@ -2,10 +2,15 @@ package io.althing.compatibility.seata;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.althing.client.transaction.TransactionSummary.State;
+import io.althing.testkit.LeaderChoice;
+import io.althing.testkit.TestCluster;
 import io.althing.testkit.database.DatabaseKind;
 import io.althing.testkit.database.DatabaseServer;
+import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.sql.DriverManager;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -19,14 +24,14 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SeataClientTest {
     private static DatabaseServer server;
-    private static SeataCluster cluster;
+    private static TestCluster cluster;
     private static int databases;
 
     @BeforeAll
     static void start() throws IOException {
         assumeThat(DatabaseKind.missing(DatabaseKind.POSTGRESQL)).isEmpty();
         server = DatabaseServer.start(DatabaseKind.POSTGRESQL);
-        cluster = new SeataCluster(3);
+        cluster = TestCluster.inJvm(3).withProtocols("seata").startAll();
     }
 
     @AfterAll
@@ -55,39 +60,42 @@ class SeataClientTest {
     @Test
     @Order(1)
     void transfersBetweenDatabasesAreCommittedAndRolledBack() throws Exception {
-        SeataClient.run(TransferProgram.class, cluster.addresses(), databases(2), () -> {});
+        SeataClient.run(TransferProgram.class, cluster.protocolAddresses("seata"), databases(2), () -> {});
     }
 
     @Test
     @Order(1)
     void aTccActionIsConfirmedAndCancelled() throws Exception {
-        SeataClient.run(TccProgram.class, cluster.addresses(), databases(1), () -> {});
+        SeataClient.run(TccProgram.class, cluster.protocolAddresses("seata"), databases(1), () -> {});
     }
 
     @Test
     @Order(1)
     void xaBranchesAreCommittedAndRolledBack() throws Exception {
-        SeataClient.run(XaProgram.class, cluster.addresses(), databases(2), () -> {});
+        SeataClient.run(XaProgram.class, cluster.protocolAddresses("seata"), databases(2), () -> {});
     }
 
     @Test
     @Order(1)
     void applicationsThatKnowOnlyAFollowerAreCalled() throws Exception {
-        List<String> follower = List.of(cluster.addresses().getLast());
-        SeataClient.run(
-                FollowerProgram.class, follower, databases(1), () -> cluster.awaitFailedRollback("Unretryable"));
+        List<String> follower = List.of(cluster.protocolAddresses("seata").getLast());
+        SeataClient.run(FollowerProgram.class, follower, databases(1), () -> awaitFailedRollback("Unretryable"));
     }
 
     @Test
     @Order(1)
     void sagasOfTheStateMachineEngineAreRetriedAndListedAsTheyEnd() throws Exception {
-        SeataClient.run(SagaProgram.class, cluster.addresses(), databases(1), () -> {});
+        SeataClient.run(SagaProgram.class, cluster.protocolAddresses("seata"), databases(1), () -> {});
     }
 
     @Test
     @Order(1)
     void applicationsAreCalledWhileTheLeaderHasTheProtocolOff() throws Exception {
-        try (var members = SeataCluster.withLeaderWithoutProtocol()) {
+        try (var members = TestCluster.inJvm(2)
+                .withProtocols("seata")
+                .withoutProtocolsAt(1)
+                .startAll()) {
+            LeaderChoice.move(members, 1);
             List<String> follower = List.of("127.0.0.1:" + members.protocolPort(0, "seata"));
             SeataClient.run(TccProgram.class, follower, databases(1), () -> {});
         }
@@ -96,9 +104,28 @@ class SeataClientTest {
     @Test
     @Order(2)
     void transactionsGoOnWhenTheLeaderStops() throws Exception {
-        List<String> addresses = cluster.addresses();
+        List<String> addresses = cluster.protocolAddresses("seata");
         List<String> arguments = new ArrayList<>(databases(2));
         arguments.addFirst(addresses.getFirst());
-        SeataClient.run(FailoverProgram.class, addresses, arguments, cluster::stopLeader);
+        SeataClient.run(FailoverProgram.class, addresses, arguments, () -> cluster.stop(cluster.leader()));
+    }
+
+    /// Waits until operators see a branch of a rollback with this text in its last response.
+    private static void awaitFailedRollback(String text) {
+        try (var althing = cluster.connect()) {
+            Polling.await(
+                    "a rollback has failed with " + text,
+                    Duration.ofSeconds(60),
+                    () ->
+                            althing
+                                    .transactionAdmin()
+                                    .list(State.ROLLING_BACK, false, "", 100)
+                                    .await()
+                                    .transactions()
+                                    .stream()
+                                    .flatMap(each ->
+                                            althing.transactions().describe(each.id()).await().branches().stream())
+                                    .anyMatch(branch -> branch.answer().contains(text)));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.althing.compatibility.seata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.DownloadedClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,10 +28,10 @@ class SeataGoTest {
     void anActionIsConfirmedAndAnotherIsCancelled(String version, @TempDir Path folder) throws Exception {
         String source = Files.readString(Path.of("../../protocols/seata/src/integration/resources/client.go"));
         var client = new DownloadedClient(folder, "client.go", source, "github.com/seata/seata-go " + version);
-        try (var cluster = new SeataCluster(1)) {
+        try (var cluster = TestCluster.inJvm(1).withProtocols("seata").startAll()) {
             Files.writeString(
                     folder.resolve("seatago.yml"),
-                    SETTINGS.formatted(cluster.addresses().getFirst()));
+                    SETTINGS.formatted(cluster.protocolAddresses("seata").getFirst()));
 
             // The commit is the client's fifth request, and in the third run it causes the member's fifth call.
             for (int run = 0; run < 3; run++) {

@@ -45,14 +45,10 @@ public final class StackCluster implements AutoCloseable {
             try {
                 Path keys = Files.writeString(Files.createTempFile("althing", ".keys"), masterKey("2020-01-01"));
                 keys.toFile().deleteOnExit();
-                shared = new StackCluster(TestCluster.start(
-                        1,
-                        "--protocols=terraform,consul,kubernetes",
-                        "--consul-listen-urls=tcp://127.0.0.1:0",
-                        "--kubernetes-listen-urls=tcp://127.0.0.1:0",
-                        "--kubernetes-controllers=none",
-                        "--bcrypt-cost=4",
-                        "--secret-keys=file:" + keys));
+                shared = new StackCluster(TestCluster.inJvm(
+                                1, "--kubernetes-controllers=none", "--bcrypt-cost=4", "--secret-keys=file:" + keys)
+                        .withProtocols("terraform", "consul", "kubernetes")
+                        .startAll());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -37,7 +37,7 @@ class CuratorRolesTest {
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = TestCluster.start(1, "--protocols=zookeeper", "--zookeeper-listen-urls=tcp://127.0.0.1:0");
+        cluster = TestCluster.inJvm(1).withProtocols("zookeeper").startAll();
         var hashed = new CompletableFuture<String>();
         try (var hasher = new PasswordHasher(4, Thread.ofPlatform().factory())) {
             hasher.hash("secret", hashed::complete);

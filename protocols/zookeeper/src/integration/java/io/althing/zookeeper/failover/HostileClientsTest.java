@@ -35,7 +35,7 @@ class HostileClientsTest {
 
     @BeforeAll
     static void startMember() throws IOException {
-        cluster = TestCluster.start(1, "--protocols=zookeeper", "--zookeeper-listen-urls=tcp://127.0.0.1:0");
+        cluster = TestCluster.inJvm(1).withProtocols("zookeeper").startAll();
         port = cluster.protocolPort(0, "zookeeper");
         for (int i = 0; i < 500; i++) {
             var connection = new RawSession(2 * TIMEOUT_MILLIS);

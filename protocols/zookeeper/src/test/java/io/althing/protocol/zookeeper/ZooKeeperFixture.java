@@ -2,26 +2,12 @@ package io.althing.protocol.zookeeper;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import io.althing.platform.HttpPort;
 import io.althing.platform.Protocol;
-import io.althing.platform.ProtocolContext;
-import io.althing.platform.SoloMember;
-import io.althing.platform.TestOptions;
-import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.SoloServer;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.platform.settings.ProtocolSetting;
-import io.althing.platform.settings.ProtocolSettings;
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -38,14 +24,11 @@ import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
 
 /// The protocol over one member on a free port, and ZooKeeper's own clients for it.
-final class ZooKeeperFixture implements AutoCloseable {
+final class ZooKeeperFixture extends SoloServer {
     static final int SESSION_MILLIS = 30_000;
 
-    final SoloMember member = new SoloMember();
-    final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
     final Protocol protocol;
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final Channel port;
+    private final int port;
     private final List<Client> clients = new ArrayList<>();
 
     ZooKeeperFixture() throws IOException {
@@ -53,34 +36,12 @@ final class ZooKeeperFixture implements AutoCloseable {
     }
 
     ZooKeeperFixture(Map<ProtocolSetting<?>, String> given) throws IOException {
-        var module = new ZooKeeperProtocolModule();
-        protocol = module.start(context, new ProtocolSettings(module.settings(), given));
-        var handlers = protocol.tcpEndpoints().getFirst().handlers();
-        port = new ServerBootstrap()
-                .group(loops)
-                .channel(NioServerSocketChannel.class)
-                .childHandler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel channel) {
-                        handlers.apply(new ClientConnection(
-                                        "127.0.0.1", "", context.userMeters().connect()))
-                                .forEach(channel.pipeline()::addLast);
-                        // As the server does.
-                        channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
-                            @Override
-                            public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-                                context.close();
-                            }
-                        });
-                    }
-                })
-                .bind("127.0.0.1", 0)
-                .syncUninterruptibly()
-                .channel();
+        protocol = start(new ZooKeeperProtocolModule(), given);
+        port = listen(protocol.tcpEndpoints().getFirst()).getPort();
     }
 
     int port() {
-        return ((InetSocketAddress) port.localAddress()).getPort();
+        return port;
     }
 
     /// Returns the response to a word of four letters.
@@ -106,10 +67,10 @@ final class ZooKeeperFixture implements AutoCloseable {
 
     AdminResponse get(String path) throws IOException, InterruptedException {
         var handler = protocol.httpRoutes().getFirst().handler();
-        try (var http = new HttpPort(new HttpEndpoint(ZooKeeperProtocolModule.LISTEN_URLS, 1 << 10, handler));
-                var client = HttpClient.newHttpClient()) {
-            var response =
-                    client.send(HttpRequest.newBuilder(http.uri(path)).build(), HttpResponse.BodyHandlers.ofString());
+        String url = listen(new HttpEndpoint(ZooKeeperProtocolModule.LISTEN_URLS, 1 << 10, handler));
+        try (var client = HttpClient.newHttpClient()) {
+            var response = client.send(
+                    HttpRequest.newBuilder(URI.create(url + path)).build(), HttpResponse.BodyHandlers.ofString());
             return new AdminResponse(
                     response.statusCode(),
                     JsonParser.parseString(response.body()).getAsJsonObject());
@@ -164,10 +125,6 @@ final class ZooKeeperFixture implements AutoCloseable {
         for (Client client : clients) {
             client.close();
         }
-        port.close().syncUninterruptibly();
-        loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
-        protocol.close();
-        context.close();
-        member.close();
+        super.close();
     }
 }

@@ -1,11 +1,9 @@
 package io.althing.architecture.docs;
 
 import io.althing.server.config.ProtocolFlags;
-import io.althing.testkit.FreePorts;
 import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,20 +21,20 @@ final class DocsMember implements AutoCloseable {
     private final TestCluster cluster;
 
     DocsMember() throws IOException {
-        List<String> flags = new ArrayList<>(List.of(
-                "--protocols=all",
-                "--bcrypt-cost=4",
-                "--rocketmq-create-topics",
-                "--health-check-networks=127.0.0.0/8,::1",
-                "--participant-networks=127.0.0.0/8,::1"));
+        cluster = TestCluster.inJvm(
+                        1,
+                        "--bcrypt-cost=4",
+                        "--rocketmq-create-topics",
+                        "--health-check-networks=127.0.0.0/8,::1",
+                        "--participant-networks=127.0.0.0/8,::1")
+                .withProtocols("all")
+                .startAll();
         for (ProtocolFlags.Flag flag : ProtocolFlags.all()) {
             Matcher url = DEFAULT_URL.matcher(flag.setting().defaultValue());
             if (url.matches()) {
-                ports.putIfAbsent(url.group(2), FreePorts.take(1).getFirst().toString());
-                flags.add("--" + flag.name() + "=" + url.group(1) + ports.get(url.group(2)));
+                ports.put(url.group(2), Integer.toString(cluster.protocolPort(0, flag.name())));
             }
         }
-        cluster = TestCluster.start(1, flags.toArray(String[]::new));
         for (String each : List.of("2379", "22379", "32379")) {
             ports.put(each, Integer.toString(endpoint().getPort()));
         }

@@ -69,7 +69,7 @@ public final class FailoverComparison {
 
     private Observed onAlthing() throws Exception {
         out.accept("Althing with three members");
-        try (var cluster = TestCluster.start(3, "--protocols=redis", "--redis-listen-urls=tcp://127.0.0.1:0")) {
+        try (var cluster = TestCluster.inJvm(3).withProtocols("redis").startAll()) {
             int leader = cluster.leader();
             try (var first = new RespClient(cluster.protocolPort(leader, "redis"))) {
                 draw("A", first);

@@ -3,13 +3,12 @@ package io.althing.fuzz.ports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
-import io.althing.platform.ProtocolModule;
-import io.althing.platform.ProtocolModules;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
+import io.althing.server.config.ProtocolFlags;
 import io.althing.store.auth.User;
 import io.althing.testkit.FreePorts;
-import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,8 +59,7 @@ final class FuzzedMember implements AutoCloseable {
     private final List<Port> ports = new ArrayList<>();
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final Path log;
-    private final Process process;
+    private final TestCluster cluster;
     private final long id;
     private String token = "";
     private String userToken = "";
@@ -69,27 +67,21 @@ final class FuzzedMember implements AutoCloseable {
     private String rocketMqSecret = "none";
 
     FuzzedMember(Path folder) throws Exception {
-        log = Files.createDirectories(folder).resolve("log");
-        List<String> command = new ArrayList<>(List.of(
-                ProcessHandle.current().info().command().orElseThrow(),
-                "-Xmx192m",
-                "-XX:+ExitOnOutOfMemoryError",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.althing.server.Main",
-                "serve",
-                "--data-dir=" + folder.resolve("data"),
-                "--bcrypt-cost=4",
-                "--zookeeper-four-letter-words=*",
-                "--rocketmq-create-topics",
-                "--listen-client-urls=http://" + add("client", false),
-                "--listen-metrics-urls=http://" + add("metrics", false),
-                "--listen-peer-urls=http://" + add("peer", false)));
-        command.addAll(protocolFlags());
-        process = ChildProgram.of(command).logTo(log).start().process();
+        int metricsPort = FreePorts.take(1).getFirst();
+        cluster = TestCluster.ofProcesses(
+                        Files.createDirectories(folder),
+                        1,
+                        "--bcrypt-cost=4",
+                        "--zookeeper-four-letter-words=*",
+                        "--rocketmq-create-topics",
+                        "--listen-metrics-urls=http://127.0.0.1:" + metricsPort)
+                .withProtocols("all")
+                .withJvmOptions("-Xmx192m", "-Dio.netty.leakDetection.level=simple");
+        add("client", cluster.clientPort(0), false);
+        add("metrics", metricsPort, false);
+        add("peer", cluster.peerPort(0), false);
+        addProtocolPorts();
+        cluster.restart(0);
         try {
             await("the member starts", () -> send("/health", null).statusCode() == 200);
             addUsers();
@@ -133,32 +125,21 @@ final class FuzzedMember implements AutoCloseable {
         }
     }
 
-    /// Turns every protocol on, with a free port for each of its settings that is a list of URLs.
-    private List<String> protocolFlags() throws IOException {
-        List<String> flags = new ArrayList<>();
-        List<ProtocolModule> modules = ProtocolModules.installed().stream()
-                .filter(module -> !module.isBuiltIn())
-                .toList();
-        for (ProtocolModule module : modules) {
-            for (ProtocolSetting<?> setting : module.settings()) {
-                if (setting.parser().parse(setting.defaultValue()) instanceof List<?> urls
-                        && !urls.isEmpty()
-                        && urls.getFirst() instanceof ListenUrl url) {
-                    String name = module.name() + "-" + setting.name();
-                    boolean isUdp = url.transport() == ListenUrl.Transport.UDP;
-                    flags.add("--" + name + (isUdp ? "=udp://" : "=tcp://") + add(name, isUdp));
-                }
+    /// Adds a port for each setting of a protocol that is a list of URLs.
+    private void addProtocolPorts() {
+        for (ProtocolFlags.Flag flag : ProtocolFlags.all()) {
+            ProtocolSetting<?> setting = flag.setting();
+            if (!flag.module().isBuiltIn()
+                    && setting.parser().parse(setting.defaultValue()) instanceof List<?> urls
+                    && !urls.isEmpty()
+                    && urls.getFirst() instanceof ListenUrl url) {
+                add(flag.name(), cluster.protocolPort(0, flag.name()), url.transport() == ListenUrl.Transport.UDP);
             }
         }
-        flags.add("--protocols="
-                + String.join(",", modules.stream().map(ProtocolModule::name).toList()));
-        return flags;
     }
 
-    private String add(String name, boolean isUdp) throws IOException {
-        int port = FreePorts.take(1).getFirst();
+    private void add(String name, int port, boolean isUdp) {
         ports.add(new Port(name, new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), isUdp));
-        return "127.0.0.1:" + port;
     }
 
     List<Port> ports() {
@@ -261,7 +242,7 @@ final class FuzzedMember implements AutoCloseable {
 
     void await(String what, Callable<Boolean> condition) throws Exception {
         long endNanos = System.nanoTime() + PATIENCE.toNanos();
-        while (process.isAlive() && System.nanoTime() - endNanos < 0) {
+        while (cluster.isRunning(0) && System.nanoTime() - endNanos < 0) {
             try {
                 if (condition.call()) {
                     return;
@@ -276,7 +257,7 @@ final class FuzzedMember implements AutoCloseable {
 
     /// Returns the first lines of the log that report an error or belong to an exception.
     List<String> failuresInLog() throws IOException {
-        List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
+        List<String> lines = Files.readAllLines(cluster.log(0), StandardCharsets.ISO_8859_1);
         List<String> failures = new ArrayList<>();
         for (int i = 0; i < lines.size() && failures.size() < 200; i++) {
             String line = lines.get(i);
@@ -296,6 +277,6 @@ final class FuzzedMember implements AutoCloseable {
     @Override
     public void close() {
         client.shutdownNow();
-        process.destroyForcibly().onExit().join();
+        cluster.close();
     }
 }

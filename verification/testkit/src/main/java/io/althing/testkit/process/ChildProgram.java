@@ -189,15 +189,23 @@ public final class ChildProgram {
     ///
     /// @throws IOException if it cannot start or exceeds its time limit. It is then killed
     public Result run() throws IOException {
-        try (RunningProgram running = start()) {
+        Path output = log == null ? Files.createTempFile("althing-program", ".txt") : log;
+        try (RunningProgram running = start(output)) {
             running.process().getOutputStream().close();
             return running.awaitResult();
+        } finally {
+            if (log == null) {
+                Files.delete(output);
+            }
         }
     }
 
     /// Starts the program in the background. The caller must close the result.
     public RunningProgram start() throws IOException {
-        Path output = log == null ? temporaryFile() : log;
+        return start(log == null ? temporaryFile() : log);
+    }
+
+    private RunningProgram start(Path output) throws IOException {
         builder.redirectOutput(Redirect.appendTo(output.toFile()));
         if (input != null) {
             builder.redirectInput(Files.writeString(temporaryFile(), input).toFile());

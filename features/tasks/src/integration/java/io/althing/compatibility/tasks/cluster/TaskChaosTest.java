@@ -75,7 +75,7 @@ class TaskChaosTest {
     @Test
     void callsEndAndNoActorLivesTwice() throws IOException {
         try (var hosts = new ChaosNetwork(HOSTS, FAULTS > 0);
-                var started = new TaskProcesses(folder, ClusterFixture.classPath(), ClusterFixture.SHORT_RUN)) {
+                var started = new TaskProcesses(folder, JobCode.classPath(), JobCode.SHORT_RUN)) {
             ports = FreePorts.take(2);
             network = hosts;
             processes = started;
@@ -149,7 +149,7 @@ class TaskChaosTest {
     private void startDriver(int host) throws IOException {
         ChildProgram driver = processes.driver(
                 endpoints(),
-                ClusterFixture.codeOf(ChaosDriver.class),
+                JobCode.codeOf(ChaosDriver.class),
                 ChaosDriver.class.getName(),
                 folder.resolve("stop").toString());
         driver.jvmOptions("-Dray.node-ip=" + network.address(host), "-Dray.job.namespace=chaos");
@@ -281,8 +281,7 @@ class TaskChaosTest {
         long lives = incarnations().stream().distinct().count();
         assertThat(lives).as("incarnations").isGreaterThan(1);
 
-        ChildProgram reader =
-                processes.driver("", ClusterFixture.codeOf(Writes.class), Writes.class.getName(), endpoints());
+        ChildProgram reader = processes.driver("", JobCode.codeOf(Writes.class), Writes.class.getName(), endpoints());
         List<Long> writes = network.on(0, reader)
                 .run()
                 .orThrow()

@@ -53,7 +53,7 @@ class TaskExamplesTest {
     @Test
     void theyRunOnACluster() throws IOException {
         try (var cluster = TestCluster.start(1);
-                var processes = new TaskProcesses(folder, ClusterFixture.classPath(), ClusterFixture.SHORT_RUN)) {
+                var processes = new TaskProcesses(folder, JobCode.classPath(), JobCode.SHORT_RUN)) {
             String address = cluster.endpoint(0).toString();
             processes.startAgent(
                     "agent", List.of(), List.of("--server", address, "--cpus", "1", "--lease-seconds", LEASE_SECONDS));

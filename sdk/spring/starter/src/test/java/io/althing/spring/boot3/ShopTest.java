@@ -12,10 +12,8 @@ import io.althing.client.messaging.TopicSettings;
 import io.althing.spring.config.AlthingConfigChanged;
 import io.althing.spring.integration.RegistryLocks;
 import io.althing.spring.transaction.DatabaseBarrier;
-import io.althing.testkit.FreePorts;
-import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.TestCluster;
 import io.althing.testkit.process.Polling;
-import io.althing.testkit.process.ServerProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +42,7 @@ import org.springframework.web.client.RestClient;
 class ShopTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private static Process member;
+    private static TestCluster member;
     private static Althing althing;
     private static ConfigurableApplicationContext shop;
     private static int port;
@@ -52,19 +50,9 @@ class ShopTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
         assertThat(SpringBootVersion.getVersion()).startsWith("3.5.");
-        var ports = FreePorts.take(2);
-        String endpoint = "127.0.0.1:" + ports.get(0);
-        List<String> flags = List.of(
-                "--data-dir=" + folder.resolve("data"),
-                "--listen-client-urls=http://" + endpoint,
-                "--advertise-client-urls=http://" + endpoint,
-                "--listen-peer-urls=http://127.0.0.1:" + ports.get(1),
-                "--initial-advertise-peer-urls=http://127.0.0.1:" + ports.get(1));
-        member = ServerProgram.ofProperty()
-                .forShortRuns()
-                .serve(folder.resolve("log"), flags)
-                .start()
-                .process();
+        member = TestCluster.ofProcesses(folder, 1);
+        member.restart(0);
+        String endpoint = "127.0.0.1:" + member.clientPort(0);
         althing = Althing.connect(
                 List.of(endpoint), AlthingOptions.defaults().timeout(PATIENCE).lazily());
         althing.kv().get("ready").await();
@@ -93,7 +81,7 @@ class ShopTest {
                 assertThat(operator.services().names().await()).doesNotContain("shop");
             }
         } finally {
-            ChildProgram.awaitExit(member.destroyForcibly());
+            member.close();
         }
     }
 

@@ -9,13 +9,12 @@ import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.platform.HttpPort;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.SoloMember;
-import io.althing.platform.TestOptions;
+import io.althing.platform.SoloServer;
 import io.althing.platform.endpoint.HttpEndpoint;
 import io.althing.store.auth.Caller;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -25,19 +24,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SpringCloudConfigTest {
-    private final SoloMember member = new SoloMember();
-    private final ProtocolContext context = new ProtocolContext(member, TestOptions.DEFAULT);
+    private final SoloServer server = new SoloServer();
+    private final ProtocolContext context = server.context;
     private final ConfigAccess access = new ConfigAccess(context);
-    private final HttpPort port = new HttpPort(new HttpEndpoint(
+    private final String url = server.listen(new HttpEndpoint(
             null, 1 << 20, new SpringCloudConfig(context, access).route().handler()));
     private final HttpClient client = HttpClient.newHttpClient();
 
     @AfterEach
     void close() {
         client.close();
-        port.close();
-        context.close();
-        member.close();
+        server.close();
     }
 
     private void publish(String application, String environment, FileFormat format, String text) {
@@ -48,7 +45,7 @@ class SpringCloudConfigTest {
     }
 
     private HttpResponse<String> get(String path) throws IOException, InterruptedException {
-        return client.send(HttpRequest.newBuilder(port.uri(path)).build(), BodyHandlers.ofString());
+        return client.send(HttpRequest.newBuilder(URI.create(url + path)).build(), BodyHandlers.ofString());
     }
 
     @Test

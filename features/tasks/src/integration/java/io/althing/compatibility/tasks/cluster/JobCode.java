@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Finds the runtime and the code of jobs.
-final class ClusterFixture {
+final class JobCode {
     static final List<String> SHORT_RUN =
             List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Dray.job.jvm-options.0=-XX:TieredStopAtLevel=1");
 
-    private ClusterFixture() {}
+    private JobCode() {}
 
     /// What `althing classpath tasks` prints.
     static String classPath() throws IOException {
