@@ -155,7 +155,7 @@ public final class Althing implements AutoCloseable {
                 + " unix:///path";
     }
 
-    /// Any response proves that a member is reachable, also a refusal: the user may have no
+    /// Checks that a member responds. An error response is enough, because the user may have no
     /// permissions.
     private void checkReachable(ClientSettings clientSettings) {
         try {
@@ -185,7 +185,7 @@ public final class Althing implements AutoCloseable {
                 "no member responds within " + rpc.patience().toMillis() + " ms at " + tried, cause);
     }
 
-    /// Keys and values.
+    /// Returns the API that reads and writes keys.
     public Kv kv() {
         return kv;
     }
@@ -209,150 +209,158 @@ public final class Althing implements AutoCloseable {
         return keyTransactions.transact(options, body);
     }
 
-    /// Keys that are spread over several clusters, with the same transactions.
+    /// Returns the API for keys and transactions that are spread over several clusters.
     public ShardedKeys shards() {
         return shardedKeys;
     }
 
-    /// Events of keys.
+    /// Returns the API that watches keys for changes.
     public Watches watches() {
         return watches;
     }
 
-    /// Reads a range of keys into a local copy that follows their changes. Blocks until it has
-    /// them.
+    /// Loads a range of keys into a local cache, and keeps the cache up to date. Blocks until the
+    /// keys are loaded.
     ///
-    /// @param decoder makes the object that the copy keeps for a key
+    /// @param decoder converts a key and its value into the object that the cache stores
     /// @throws AlthingException if the keys cannot be read
     public <T> Informer<T> informer(Keys keys, Function<KeyValue, T> decoder) {
         return Informer.start(rpc, keys, decoder);
     }
 
-    /// Leases: keys can be attached to them and are deleted when they end.
+    /// Returns the API for leases. Keys that are attached to a lease are deleted when the lease
+    /// expires or is revoked.
     public Leases leases() {
         return leases;
     }
 
-    /// Sessions, in which locks are held.
+    /// Returns the API for sessions. Every lock belongs to a session, and is released when that
+    /// session ends.
     public Sessions sessions() {
         return sessions;
     }
 
-    /// Locks, semaphores and elections.
+    /// Returns the API for locks, semaphores and elections.
     public Locks locks() {
         return locks;
     }
 
-    /// Shared counters, latches, barriers, rate limiters, id segments and worker numbers.
+    /// Returns the API for shared counters, latches, barriers, rate limiters, id segments and
+    /// worker numbers.
     public Numbers numbers() {
         return numbers;
     }
 
-    /// Instances of services: registration, and subscriptions that keep their addresses.
+    /// Returns the API that registers service instances and subscribes to their addresses.
     public Services services() {
         return services;
     }
 
-    /// Configuration that changes while the program runs.
+    /// Returns the API that reads configuration and subscribes to its changes.
     public Configs configs() {
         return configs;
     }
 
-    /// Transactions across services: sagas, TCC, messages.
+    /// Returns the API for transactions across services: sagas, TCC (try, confirm, cancel) and
+    /// transactional messages.
     public Transactions transactions() {
         return transactions;
     }
 
-    /// Sends messages to a topic, and consumes them.
+    /// Returns a handle that sends messages to the topic and consumes them.
     public Topic topic(String name) {
         return topics.topic(name);
     }
 
-    /// Begins a set of changes of keys, messages and a lock that take effect together.
+    /// Returns a builder that changes keys, publishes messages and releases a lock in one atomic
+    /// step.
     public AtomicChanges changes() {
         return new AtomicChanges(rpc, topics);
     }
 
-    /// Limits of users and roles.
+    /// Returns the API that manages the resource limits of users and roles.
     public Limits limits() {
         return new Limits(rpc);
     }
 
-    /// Users and roles.
+    /// Returns the API that manages users, roles and authentication.
     public Access access() {
         return new Access(rpc);
     }
 
-    /// The list of members, and changes to it.
+    /// Returns the API that lists, adds and removes the members of the cluster.
     public Membership membership() {
         return new Membership(rpc);
     }
 
-    /// Status, alarms, snapshots and defragmentation of members.
+    /// Returns the API for the status, alarms, snapshots and defragmentation of members.
     public Maintenance maintenance() {
         return new Maintenance(rpc);
     }
 
-    /// The log of administrative changes to the cluster.
+    /// Returns the API that reads the log of administrative changes.
     public AuditLog audit() {
         return new AuditLog(rpc);
     }
 
-    /// The history of a Kubernetes object.
+    /// Returns the API that lists and restores earlier versions of a Kubernetes object.
     ///
-    /// @param resource as for kubectl, such as `deployments.apps` or `cm`
-    /// @param namespace is ignored for a kind without namespaces
+    /// @param resource the kind of object as kubectl names it, such as `deployments.apps` or `cm`
+    /// @param namespace the object's namespace; ignored for kinds that have no namespaces
     public ObjectHistory objectHistory(String resource, String namespace, String name) {
         return new ObjectHistory(rpc, resource, namespace, name);
     }
 
-    /// Holders and waiters of the whole cluster, for operators.
+    /// Returns the operator API for the locks and sessions of all clients.
     public CoordinationAdmin coordinationAdmin() {
         return new CoordinationAdmin(rpc);
     }
 
-    /// The instances of all services, for operators. Programs use [#services()].
+    /// Returns the operator API for service instances. Applications use [#services()].
     public ServiceAdmin serviceAdmin() {
         return new ServiceAdmin(rpc);
     }
 
-    /// Releases, history and clients of the configuration, for operators. Programs use
-    /// [#configs()].
+    /// Returns the operator API that releases configuration and shows its history and clients.
+    /// Applications use [#configs()].
     public ConfigAdmin configAdmin() {
         return new ConfigAdmin(rpc);
     }
 
-    /// The transactions of all programs, for operators. Programs use [#transactions()].
+    /// Returns the operator API for the transactions of all applications. Applications use
+    /// [#transactions()].
     public TransactionAdmin transactionAdmin() {
         return new TransactionAdmin(rpc);
     }
 
-    /// Topics, consumer groups and dead letters, for operators. Programs use [#topic].
+    /// Returns the operator API for topics, consumer groups and dead letters. Applications use
+    /// [#topic].
     public MessagingAdmin messagingAdmin() {
         return new MessagingAdmin(rpc);
     }
 
-    /// Jobs, actors, tasks and objects, for operators. Programs use Ray's API.
+    /// Returns the operator API for jobs, actors, tasks and objects. Applications use Ray's API.
     public TaskAdmin taskAdmin() {
         return new TaskAdmin(rpc);
     }
 
-    /// The tree that ZooKeeper's clients see, for operators.
+    /// Returns the operator API for the tree of nodes that ZooKeeper clients use.
     public Znodes znodes() {
         return new Znodes(rpc);
     }
 
-    /// One stack: a state in Terraform's format with its lock. It need not exist.
+    /// Returns a handle for a stack, which is an infrastructure state in Terraform's format
+    /// together with its lock. The stack need not exist yet.
     public RemoteStack stack(String name) {
         return new RemoteStack(rpc, leases, name);
     }
 
-    /// The stacks, for operators.
+    /// Returns the operator API for stacks.
     public StackAdmin stackAdmin() {
         return new StackAdmin(rpc);
     }
 
-    /// The keys that Consul's clients see, for operators.
+    /// Returns the operator API for the keys that Consul clients use.
     public ConsulKeys consulKeys() {
         return new ConsulKeys(rpc);
     }
@@ -362,8 +370,8 @@ public final class Althing implements AutoCloseable {
         return rpc.health();
     }
 
-    /// Releases what is held, removes registered instances, ends running requests and disconnects.
-    /// Has no effect on a closed client.
+    /// Releases this client's locks, deregisters its service instances, ends its running requests
+    /// and disconnects. Does nothing if the client is already closed.
     @Override
     public void close() {
         if (!rpc.isClosed()) {

@@ -12,7 +12,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// How a client reaches its cluster. Immutable: each method returns changed options.
+/// The options for connecting to a cluster. Instances are immutable: each method returns a changed
+/// copy. Timeouts must be positive.
 ///
 /// ```java
 /// AlthingOptions.defaults()
@@ -38,8 +39,9 @@ public final class AlthingOptions {
 
     private AlthingOptions() {}
 
-    /// No login; the certificate authorities of the JDK; 10 s for a request, 2 s for one attempt;
-    /// responses up to 64 MiB; callbacks on virtual threads if the JVM has them.
+    /// Returns the default options. The client does not log in, and trusts the JDK's certificate
+    /// authorities. A request times out after 10 s, and one attempt after 2 s. Responses may have
+    /// up to 64 MiB. Callbacks run on virtual threads if the JVM has them.
     public static AlthingOptions defaults() {
         return new AlthingOptions();
     }
@@ -62,35 +64,36 @@ public final class AlthingOptions {
         return copy;
     }
 
-    /// Logs in with a name and a password, and again when the token expires.
+    /// Sets the user name and password. The client logs in again whenever its token expires.
     public AlthingOptions login(String name, String password) {
         return with(copy -> copy.user = new ClientSettings.Login(name, password));
     }
 
-    /// The TLS configuration for endpoints that begin with `https`.
+    /// Sets the TLS configuration for `https` and `unixs` endpoints.
     public AlthingOptions tls(Tls other) {
         return with(copy -> copy.tls = other);
     }
 
-    /// The time limit of a request, all attempts included. 10 s by default.
+    /// Sets the timeout of a request, including all its retries. The default is 10 s.
     public AlthingOptions timeout(Duration other) {
         return with(copy -> copy.timeout = positive(other));
     }
 
-    /// The time limit for one member to respond to a read or to accept a connection, before the
-    /// request goes to another member. 2 s by default.
+    /// Sets how long one member may take to respond to a read or to accept a connection. After that
+    /// time, the client tries another member. The default is 2 s.
     public AlthingOptions attemptTimeout(Duration other) {
         return with(copy -> copy.attemptTimeout = positive(other));
     }
 
-    /// The time limit of a request while all endpoints refuse connections. By default it is that of
-    /// other requests, which suits members that are about to start; set less in interactive
-    /// programs. It applies only until a member has responded, so a member can restart later.
+    /// Sets how long a request is retried while all endpoints refuse connections. The default is
+    /// the normal [#timeout], which gives members time to start. Use a shorter time in interactive
+    /// programs. Once any member has responded, the normal timeout applies, so that the client
+    /// tolerates restarts.
     public AlthingOptions refusedTimeout(Duration other) {
         return with(copy -> copy.refusedTimeout = positive(other));
     }
 
-    /// The largest response that is accepted, in bytes. 64 MiB by default.
+    /// Sets the maximum size of a response, in bytes. The default is 64 MiB.
     public AlthingOptions answerBytesMax(int other) {
         if (other < 1) {
             throw new IllegalArgumentException("the largest response must be at least 1 byte, not " + other);
@@ -98,32 +101,32 @@ public final class AlthingOptions {
         return with(copy -> copy.answerBytesMax = other);
     }
 
-    /// The executor for listeners and stages of futures. They may block, so it needs enough
-    /// threads.
+    /// Sets the executor that runs listeners and the dependent stages of futures. These callbacks
+    /// may block, so the executor needs enough threads.
     public AlthingOptions callbacks(Executor other) {
         return with(copy -> copy.callbacks = other);
     }
 
-    /// Receives a measurement of each request.
+    /// Sets the meter that receives a measurement of each request.
     public AlthingOptions meter(CallMeter other) {
         return with(copy -> copy.meter = other);
     }
 
-    /// The options of the client's default session, in which locks are held.
+    /// Sets the options of the client's default session, which holds its locks.
     public AlthingOptions session(SessionOptions other) {
         return with(copy -> copy.session = other);
     }
 
-    /// Connects with the first request instead of at once, so that the program starts while the
+    /// Delays connecting until the first request, so that the application can start while the
     /// cluster is down.
     public AlthingOptions lazily() {
         return with(copy -> copy.isLazy = true);
     }
 
-    /// For programs that end after a few requests, such as commands. The first requests to a member
-    /// without TLS do not wait until gRPC's transport has started, which takes half a second of
-    /// processor time. Each uses a connection of its own. Further requests, watches and long waits
-    /// start the transport.
+    /// Speeds up programs that exit after a few requests, such as command-line tools. Starting
+    /// gRPC's transport takes half a second of processor time. With this option, the first requests
+    /// to a member without TLS bypass that transport, and each opens its own connection. Later
+    /// requests, watches and long waits still start the transport.
     public AlthingOptions shortLived() {
         return with(copy -> copy.isShortLived = true);
     }

@@ -10,8 +10,9 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// The certificate authorities that members are checked against, and the client's own certificate.
-/// Immutable; files are PEM and are read when the client connects.
+/// The TLS configuration of a client: the certificate authorities that it trusts, and optionally
+/// its own certificate. Instances are immutable. Files must be in PEM format, and are read when the
+/// client connects.
 public final class Tls {
     private static final Tls SYSTEM = new Tls(null, null, null, null, List.of(), List.of());
 
@@ -47,10 +48,11 @@ public final class Tls {
         return new Tls(authorities, null, null, null, List.of(), List.of());
     }
 
-    /// Uses these key and trust managers, for programs that do not keep certificates in PEM files.
+    /// Uses the given key managers and trust managers, for applications that do not keep
+    /// certificates in PEM files.
     ///
-    /// @param keys empty if members require no client certificate
-    /// @param trust empty for the certificate authorities of the JDK
+    /// @param keys the key managers; empty if the members require no client certificate
+    /// @param trust the trust managers; empty to trust the JDK's certificate authorities
     public static Tls managedBy(List<KeyManager> keys, List<TrustManager> trust) {
         return new Tls(null, null, null, null, keys, trust);
     }

@@ -27,8 +27,8 @@ import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Users, roles and the state of authentication. Changes complete with the store's revision. See
-/// docs/operate/access.md.
+/// Manages users, roles and authentication. Methods that change something complete with the store's
+/// revision. See docs/operate/access.md.
 public final class Access {
     private static final int ENABLED_FIELD = 2;
     private static final int REVISION_FIELD = 3;
@@ -36,8 +36,8 @@ public final class Access {
     private static final int HASH_FIELD = 4;
     private static final ByteString NO_PASSWORD = ByteString.copyFrom(new byte[] {1 << 3, 1});
 
-    /// Not part of the generated code. The request is empty; the fields of the response are read as
-    /// unknown fields.
+    /// etcd's `AuthStatus` method, which the generated gRPC code lacks. Its request is empty, and
+    /// its response is read through protobuf's unknown fields.
     private static final MethodDescriptor<AuthEnableRequest, AuthEnableResponse> STATUS =
             AuthGrpc.getAuthEnableMethod().toBuilder()
                     .setFullMethodName("etcdserverpb.Auth/AuthStatus")
@@ -105,9 +105,10 @@ public final class Access {
                 .build());
     }
 
-    /// Adds a user with the password of another cluster.
+    /// Adds a user whose password is known only as a hash, such as a user copied from another
+    /// cluster.
     ///
-    /// @param passwordHash of bcrypt, as etcd stores it
+    /// @param passwordHash the bcrypt hash of the password, as etcd stores it
     public Answer<Long> addUserWithHash(String name, String passwordHash) {
         ByteString encoded = ByteString.copyFromUtf8(passwordHash);
         UnknownFieldSet hash = UnknownFieldSet.newBuilder()

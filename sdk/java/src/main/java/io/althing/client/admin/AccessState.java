@@ -1,6 +1,6 @@
 package io.althing.client.admin;
 
-/// Whether authentication is enabled.
+/// The state of authentication in the cluster.
 ///
-/// @param revision of users and roles; it rises with each change to them
+/// @param revision a counter that increases with each change to users and roles
 public record AccessState(boolean isEnabled, long revision) {}

@@ -1,7 +1,7 @@
 package io.althing.client.admin;
 
-/// An alarm. The cluster refuses writes until it is disarmed.
+/// An alarm that a member has raised. The cluster rejects writes until the alarm is disarmed.
 ///
-/// @param member id of the member that raised it
+/// @param member the id of the member that raised the alarm
 /// @param kind `NOSPACE` or `CORRUPT`
 public record Alarm(long member, String kind) {}

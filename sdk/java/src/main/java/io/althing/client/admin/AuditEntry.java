@@ -3,14 +3,14 @@ package io.althing.client.admin;
 import io.althing.api.v1.AuditRecord;
 import java.time.Instant;
 
-/// An entry of the audit log: one administrative change.
+/// An entry of the audit log, which records one administrative change.
 ///
-/// @param place its number in the log, from 1 on; deleted records leave gaps
-/// @param at by the clock of the member that received the request
-/// @param user that made the change; empty if authentication was disabled
-/// @param address of the client; empty if unknown
-/// @param member id of the member that received the request
-/// @param action a name for programs, such as `user.add`
+/// @param place the entry's sequence number, starting at 1; deleted entries leave gaps
+/// @param at the time of the change, by the clock of the member that received the request
+/// @param user the user who made the change; empty if authentication was disabled
+/// @param address the client's address; empty if unknown
+/// @param member the id of the member that received the request
+/// @param action the machine-readable name of the action, such as `user.add`
 /// @param subject what was changed, such as the name of a user
 public record AuditEntry(
         long place,

@@ -33,10 +33,10 @@ public final class AuditLog {
         return before(0, filter, limit);
     }
 
-    /// Returns the newest entries that match and are older than `place`.
+    /// Returns the next page: the newest matching entries that are older than `place`.
     ///
-    /// @param place of the last entry of the previous page
-    /// @param limit the most entries to return, 1 to 1000
+    /// @param place the [AuditEntry#place()] of the last entry on the previous page
+    /// @param limit the maximum number of entries, 1 to 1000
     public Answer<Page> before(long place, AuditFilter filter, int limit) {
         ListAuditRequest request = ListAuditRequest.newBuilder()
                 .setFilter(filter.toWire())

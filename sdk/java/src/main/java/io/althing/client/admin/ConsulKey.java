@@ -3,16 +3,16 @@ package io.althing.client.admin;
 import io.althing.client.kv.Bytes;
 import java.util.Optional;
 
-/// A key of Consul's clients.
+/// An entry of the key-value store that Consul clients use.
 ///
-/// @param value empty in a list
-/// @param sizeBytes of the value, also in a list
-/// @param flags a number that clients choose; unsigned
-/// @param lockIndex how often its lock was acquired
-/// @param session that holds its lock
-/// @param createIndex the revision of its creation
-/// @param modifyIndex the revision of its last change
-/// @param isFolder whether this entry of a list stands for all keys that begin with `key`
+/// @param value the value; empty in the results of [ConsulKeys#list]
+/// @param sizeBytes the size of the stored value, even if `value` was left out
+/// @param flags an unsigned number that clients may set freely
+/// @param lockIndex how many times the key's lock has been acquired
+/// @param session the session that holds the key's lock, if any
+/// @param createIndex the revision at which the key was created
+/// @param modifyIndex the revision at which the key was last changed
+/// @param isFolder whether this list entry represents all keys that begin with `key`
 public record ConsulKey(
         String key,
         Bytes value,
@@ -23,7 +23,8 @@ public record ConsulKey(
         long createIndex,
         long modifyIndex,
         boolean isFolder) {
-    /// A session. Its name and node are empty unless the user may read `session/NODE`.
+    /// The Consul session that holds a lock. `name` and `node` are empty unless the user may read
+    /// `session/NODE`.
     public record Holder(String id, String name, String node) {}
 
     static ConsulKey of(io.althing.api.v1.ConsulKey wire) {

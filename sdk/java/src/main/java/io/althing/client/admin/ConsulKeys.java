@@ -12,10 +12,10 @@ import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 import java.util.stream.Stream;
 
-/// The keys that Consul's clients see, for operators. Programs use a Consul client. With
-/// authentication enabled, a key needs the permission for `key/KEY`.
+/// Lets operators read and write the keys that Consul clients use. Applications use a Consul client
+/// instead. With authentication enabled, access to a key needs the permission for `key/KEY`.
 public final class ConsulKeys {
-    /// Matches every index of a key, and a missing key.
+    /// Pass this as `ifIndex` to write or delete a key unconditionally.
     public static final long ANY_INDEX = -1;
 
     private static final int PAGE = 1000;
@@ -26,7 +26,8 @@ public final class ConsulKeys {
         this.rpc = rpc;
     }
 
-    /// Fails with [io.althing.client.error.NotFoundException] if there is no such key.
+    /// Reads a key. Fails with [io.althing.client.error.NotFoundException] if the key does not
+    /// exist.
     public Answer<ConsulKey> get(String key) {
         return rpc.ask(
                 ConsulKeysGrpc.getGetMethod(),
@@ -35,10 +36,12 @@ public final class ConsulKeys {
                 ConsulKey::of);
     }
 
-    /// Returns the keys with a prefix that the user may read, in order and without their values. Pages
-    /// are read while the stream is consumed: it blocks, and fails as [Answer#await()] does.
+    /// Lists the keys with this prefix that the user may read, in order and without their values.
+    /// The stream fetches pages lazily, so consuming it blocks and can throw as [Answer#await()]
+    /// does.
     ///
-    /// @param separator keys that have it after the prefix are listed as one folder; empty for none
+    /// @param separator keys that contain this text after the prefix are grouped into folders;
+    ///     empty for a flat list
     public Stream<ConsulKey> list(String prefix, String separator) {
         ListConsulKeysRequest.Builder request = ListConsulKeysRequest.newBuilder()
                 .setPrefix(prefix)

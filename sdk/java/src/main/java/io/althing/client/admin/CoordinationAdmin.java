@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Locks, semaphores, elections and sessions of all clients, for operators. Programs take locks
-/// with [io.althing.client.coordination.Locks]. With authentication enabled, results contain only
-/// names that the caller may read; a name is treated as the key of that name.
+/// Lets operators inspect and release the locks, semaphores, elections and sessions of all clients.
+/// Applications acquire locks with [io.althing.client.coordination.Locks]. With authentication
+/// enabled, a resource is listed only if the caller may read the key with the same name.
 public final class CoordinationAdmin {
     private static final int PAGE = 100;
 
@@ -30,11 +30,13 @@ public final class CoordinationAdmin {
         this.rpc = rpc;
     }
 
-    /// @param next token of the next page; empty if this is the last
+    /// One page of a list.
+    ///
+    /// @param next the token of the next page; empty on the last page
     record Page<T>(List<T> all, String next) {}
 
-    /// Returns all open sessions. Pages are read while the stream is consumed: it blocks, and fails
-    /// as [Answer#await()] does.
+    /// Lists all open sessions. The stream fetches pages lazily, so consuming it blocks and can
+    /// throw as [Answer#await()] does.
     public Stream<OpenSession> sessions() {
         return pages(page -> rpc.ask(
                 SessionsGrpc.getListMethod(),
@@ -44,11 +46,12 @@ public final class CoordinationAdmin {
                         answer.getSessionsList().stream().map(OpenSession::of).toList(), answer.getNextPage())));
     }
 
-    /// Returns all semaphores, and all other resources that are held or waited for, each with its
-    /// first holder and first waiter. Pages are read as for [#sessions()].
+    /// Lists all semaphores, and all other resources that have a holder or a waiter. Each entry
+    /// includes only its first holder and first waiter. The stream blocks and throws like that of
+    /// [#sessions()].
     ///
-    /// @param kinds empty for all kinds
-    /// @param prefix of the names
+    /// @param kinds the kinds to list; empty for all kinds
+    /// @param prefix only resources whose names begin with this prefix are listed
     public Stream<HeldResource> resources(List<ResourceKind> kinds, String prefix) {
         ListResourcesRequest.Builder request =
                 ListResourcesRequest.newBuilder().setPrefix(prefix).setLimit(PAGE);
@@ -61,10 +64,10 @@ public final class CoordinationAdmin {
                         answer.getResourcesList().stream().map(HeldResource::of).toList(), answer.getNextPage())));
     }
 
-    /// Returns the locks of Redis' clients that the user may read, in no order of their names. Pages are
-    /// read while the stream is consumed: it blocks, and fails as [Answer#await()] does.
+    /// Lists the locks of Redis clients that the user may read. The locks are not sorted by name.
+    /// The stream blocks and throws like that of [#sessions()].
     ///
-    /// @param prefix of the names; empty for all
+    /// @param prefix only locks whose names begin with this prefix are listed
     public Stream<RedisLock> redisLocks(String prefix) {
         ListRedisLocksRequest.Builder request =
                 ListRedisLocksRequest.newBuilder().setPrefix(prefix).setLimit(PAGE);
@@ -112,16 +115,18 @@ public final class CoordinationAdmin {
                 .setClaimant(claimant)
                 .setToken(holder.token())
                 .build();
-        // Not repeated: the second attempt would fail as if the first had not worked.
+        // Do not retry: if the first attempt succeeded, the second would report a failure.
         return rpc.ask(LocksGrpc.getForceReleaseMethod(), request, RetryMode.WRITE, answer -> answer.getRevision());
     }
 
-    /// Ends a session now, without its lock-delay: everything that it holds is released, and its
-    /// waiting requests are cancelled. Its client learns of it with its next heartbeat.
+    /// Ends a session immediately, without waiting for its lock-delay. Everything that the session
+    /// holds is released, and its waiting requests are cancelled. Its client finds out at the next
+    /// heartbeat.
     ///
-    /// Fails with [io.althing.client.error.SessionLostException] if the session has ended already.
+    /// Fails with [io.althing.client.error.SessionLostException] if the session has already ended.
     ///
-    /// @param id of a session. The id of another lease ends that lease and deletes its keys.
+    /// @param id the session's id. If you pass the id of an ordinary lease, that lease is revoked
+    ///     and its keys are deleted.
     public Answer<Boolean> endSession(long id) {
         return rpc.ask(
                 SessionsGrpc.getCloseMethod(),

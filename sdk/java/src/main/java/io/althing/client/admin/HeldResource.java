@@ -9,11 +9,11 @@ import java.util.Optional;
 
 /// A lock, semaphore, election or barrier with its holders and waiters.
 ///
-/// @param revision of the store at which this was read
-/// @param permits of a semaphore; of a barrier, the number of parties; otherwise 0
-/// @param holdersTotal number of holders, including those not listed
-/// @param waitingTotal number of waiters, including those not listed
-/// @param waiting in the order in which they will be served
+/// @param revision the store's revision at which this state was read
+/// @param permits the size of a semaphore, or the number of parties of a barrier; otherwise 0
+/// @param holdersTotal the number of holders, including those not listed
+/// @param waitingTotal the number of waiters, including those not listed
+/// @param waiting the waiters, in the order in which they will be served
 public record HeldResource(
         ResourceKind kind,
         String name,
@@ -28,16 +28,16 @@ public record HeldResource(
         waiting = List.copyOf(waiting);
     }
 
-    /// A holder.
+    /// A holder of the resource.
     ///
-    /// @param owner within the session, such as a thread
-    /// @param token its fencing token
-    /// @param isAlone whether it holds the resource exclusively
-    /// @param permits number of permits that it has, or how often it holds a lock shared
-    /// @param value published by the leader of an election
-    /// @param since approximate time of the grant; empty if the member that was asked does not know
+    /// @param owner identifies the holder within its session, such as a thread
+    /// @param token the holder's fencing token
+    /// @param isAlone whether the resource is held exclusively
+    /// @param permits the number of permits held, or the number of times a shared lock is held
+    /// @param value the value that the leader of an election has published
+    /// @param since the approximate time of the grant; empty if the responding member does not know
     ///     it
-    /// @param label of the session
+    /// @param label the label of the holder's session
     public record Holder(
             long session,
             String owner,
@@ -48,9 +48,9 @@ public record HeldResource(
             Optional<Instant> since,
             String label) {}
 
-    /// A waiter.
+    /// A request that waits for the resource.
     ///
-    /// @param permits number of permits that it waits for; 0 for exclusive access
+    /// @param permits the number of permits requested; 0 for exclusive access
     public record Waiter(
             long session, String owner, int permits, int priority, Optional<Instant> since, String label) {}
 

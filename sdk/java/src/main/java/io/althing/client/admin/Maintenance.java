@@ -19,8 +19,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Maintenance of members. [#status()], [#activity()], [#hash], [#defragment] and [#snapshot()]
-/// concern the one member that responds: to reach every member, connect to each alone.
+/// Inspects and maintains the members of a cluster. [#status()], [#activity()], [#hash],
+/// [#defragment] and [#snapshot()] apply only to the member that responds. To reach a particular
+/// member, connect with only its endpoint.
 public final class Maintenance {
     private static final int QUOTA_FIELD = 12;
 
@@ -60,8 +61,8 @@ public final class Maintenance {
         return values.isEmpty() ? 0 : values.get(values.size() - 1);
     }
 
-    /// Returns slow requests, hot keys and the use by user. With authentication enabled, it needs the
-    /// role `root`.
+    /// Returns the member's slow requests, its most requested keys, and each user's resource usage.
+    /// With authentication enabled, this needs the role `root`.
     public Answer<MemberActivity> activity() {
         return rpc.ask(
                 ActivityGrpc.getLookMethod(),
@@ -107,7 +108,9 @@ public final class Maintenance {
                         answer -> true);
     }
 
-    /// @param revision up to which keys are hashed; 0 for the latest
+    /// Computes a hash of the member's keys, so that the data of members can be compared.
+    ///
+    /// @param revision the revision up to which keys are hashed; 0 for the latest
     public Answer<StateHash> hash(long revision) {
         return rpc.ask(
                 MaintenanceGrpc.getHashKVMethod(),
@@ -129,8 +132,9 @@ public final class Maintenance {
                 answer -> true);
     }
 
-    /// Returns a snapshot of the member's current data: etcd's database file, followed by its
-    /// SHA-256. Close it. It is complete only when it was read to its end.
+    /// Starts downloading a snapshot of the member's current data, which is a database file in
+    /// etcd's format followed by its SHA-256. The caller must close the snapshot. The download is
+    /// complete only after [Snapshot#writeTo] has returned.
     public Snapshot snapshot() {
         return Snapshot.of(rpc);
     }

@@ -7,17 +7,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/// What one member has served since it started.
+/// Statistics about the requests that one member has served since it started.
 ///
-/// @param slowFrom a request that takes this long or longer is slow
-/// @param slow the newest first; at most 256
-/// @param slowTotal number of slow requests, including those not listed
-/// @param hot the keys with the most requests; at most 64
-/// @param counted number of requests that the counts of hot keys stand for
-/// @param countedOver the time they cover: the last full minute and the current one
-/// @param subscribers clients that subscribe to a service at this member; at most 256
-/// @param subscribersTotal number of these clients, including those not listed
-/// @param users those that use anything while authentication is enabled; at most 256
+/// @param slowFrom the duration from which a request counts as slow
+/// @param slow up to 256 slow requests, the newest first
+/// @param slowTotal the number of slow requests, including those not listed
+/// @param hot up to 64 keys with the most requests
+/// @param counted the total number of requests on which the counts in `hot` are based
+/// @param countedOver the period that `hot` covers: the last full minute and the current minute
+/// @param subscribers up to 256 clients that subscribe to a service at this member
+/// @param subscribersTotal the number of subscribers, including those not listed
+/// @param users the resource usage of up to 256 users; recorded only while authentication is
+///     enabled
 public record MemberActivity(
         Duration slowFrom,
         List<SlowRequest> slow,
@@ -37,13 +38,14 @@ public record MemberActivity(
 
     /// A slow request.
     ///
-    /// @param at when it ended, by the member's clock
-    /// @param call such as `etcdserverpb.KV/Range`
-    /// @param key first bytes of the key, or of the first of several keys
-    /// @param isPrefix whether the key is longer, or other keys follow
-    /// @param user that made the request; empty while authentication is disabled
-    /// @param queued this and the next two are the parts of a write's time; zero where unknown
-    /// @param status gRPC's name of the outcome
+    /// @param at when the request ended, by the member's clock
+    /// @param call the method, such as `etcdserverpb.KV/Range`
+    /// @param key the first bytes of the request's first key
+    /// @param isPrefix whether `key` was truncated, or the request covered further keys
+    /// @param user the user who made the request; empty while authentication is disabled
+    /// @param queued `queued`, `committed` and `applied` are the durations of the three phases of a
+    ///     write; zero if unknown
+    /// @param status the name of the gRPC status code
     public record SlowRequest(
             Instant at,
             String call,
@@ -56,11 +58,11 @@ public record MemberActivity(
             Duration applied,
             String status) {}
 
-    /// A key with many requests.
+    /// A key that receives many requests.
     ///
-    /// @param requests estimated from a sample
-    /// @param error by how much `requests` may be too high
-    /// @param writesPercent share of writes
+    /// @param requests the number of requests, estimated from a sample
+    /// @param error the most by which `requests` may be too high
+    /// @param writesPercent the percentage of requests that were writes
     public record HotKey(Bytes key, long requests, long error, int writesPercent) {}
 
     /// A client that subscribes to the instances of a service.

@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The members of the cluster. It refuses changes that could cost it its majority; see
-/// docs/operate/members.md.
+/// Lists and changes the members of the cluster. The cluster rejects a change that could leave it
+/// without a majority; see docs/operate/members.md.
 public final class Membership {
     private final Rpc rpc;
 
@@ -27,19 +27,20 @@ public final class Membership {
         this.rpc = rpc;
     }
 
-    /// A member that was added.
+    /// The result of adding a member.
     ///
-    /// @param all members, including the new one
+    /// @param all all members, including the new one
     public record Added(ClusterMember member, List<ClusterMember> all) {
         public Added {
             all = List.copyOf(all);
         }
     }
 
-    /// A member that replaces another.
+    /// The result of replacing a member.
     ///
-    /// @param replaced id of the old member; it is never used again
-    /// @param cluster value of `--initial-cluster` for the new member, as `name=url`
+    /// @param replaced the id of the old member, which is never used again
+    /// @param cluster the `name=url` entries of `--initial-cluster` with which to start the new
+    ///     member
     public record Replaced(long id, long replaced, String name, List<String> peerUrls, List<String> cluster) {
         public Replaced {
             peerUrls = List.copyOf(peerUrls);
@@ -105,10 +106,11 @@ public final class Membership {
                 answer -> all(answer.getMembersList()));
     }
 
-    /// Lets the cluster's time take a jump of the members' clocks that it holds back. Everything that
-    /// is due by the new time happens at once. Needs the role root.
+    /// Accepts a jump of the members' clocks that the cluster has so far held back. The cluster's
+    /// time then jumps too, and everything that is due by the new time, such as an expiry, happens
+    /// at once. Needs the role `root`.
     ///
-    /// @return the size of the jump; zero if none was held back
+    /// @return the size of the jump; zero if no jump was held back
     public Answer<Duration> acceptClockJump() {
         return rpc.ask(
                 MembersGrpc.getAcceptClockJumpMethod(),
@@ -117,10 +119,10 @@ public final class Membership {
                 answer -> Duration.ofMillis(answer.getJumpMillis()));
     }
 
-    /// Replaces a member, running or lost, by a new one in one change.
+    /// Replaces a running or lost member with a new member, in a single change.
     ///
-    /// @param member id in hexadecimal, or name
-    /// @param peerUrls addresses of the new member; empty for those of the old one
+    /// @param member the old member's name, or its id in hexadecimal
+    /// @param peerUrls the addresses of the new member; empty to reuse those of the old member
     public Answer<Replaced> replace(String member, List<String> peerUrls) {
         return rpc.ask(
                 MembersGrpc.getReplaceMethod(),

@@ -9,8 +9,8 @@ import io.althing.client.rpc.Rpc;
 import java.time.Instant;
 import java.util.List;
 
-/// The past of one Kubernetes object, since the last compaction. The permissions are those of the
-/// API of Kubernetes. See docs/use/kubernetes-history.md.
+/// Lists and restores the versions that one Kubernetes object has had since the last compaction.
+/// The permissions of the Kubernetes API apply. See docs/use/kubernetes-history.md.
 public final class ObjectHistory {
     private final Rpc rpc;
     private final ObjectHistoryRequest object;
@@ -27,9 +27,9 @@ public final class ObjectHistory {
     /// One change of the object.
     ///
     /// @param type `ADDED`, `MODIFIED` or `DELETED`
-    /// @param user empty for a deletion by age
-    /// @param yaml the object after the change, or before its deletion; without the values of a
-    ///     Secret
+    /// @param user the user who made the change; empty if the object was deleted because it expired
+    /// @param yaml the object after the change, or before its deletion. The values of a Secret are
+    ///     left out.
     public record Change(long revision, String type, Instant time, String user, String yaml) {}
 
     /// The outcome of a restore.
@@ -38,10 +38,12 @@ public final class ObjectHistory {
     /// @param isCreated whether the object was deleted before
     public record Restored(long revision, boolean isCreated) {}
 
-    /// Returns changes, the newest first. It needs the verb `get`.
+    /// Returns the object's changes, the newest first. The user needs permission for the verb
+    /// `get`.
     ///
-    /// @param before only changes before this revision; 0 for all
-    /// @param limit the most changes to return, 1 to 1000. There are fewer if they take megabytes
+    /// @param before only changes before this revision are returned; 0 for all
+    /// @param limit the maximum number of changes, 1 to 1000. Fewer are returned if their size
+    ///     reaches megabytes.
     public Answer<List<Change>> changes(long before, int limit) {
         return rpc.ask(
                 KubernetesGrpc.getHistoryMethod(),
@@ -57,8 +59,9 @@ public final class ObjectHistory {
                         .toList());
     }
 
-    /// Writes the object again as it was at a revision, except for its status, with all checks and
-    /// webhooks. It needs the verbs `get` and `update`, and `create` if the object is deleted.
+    /// Restores the object, except for its status, to its state at a revision. The write passes all
+    /// the usual checks and webhooks. The user needs permission for the verbs `get` and `update`,
+    /// and also for `create` if the object has been deleted.
     public Answer<Restored> restore(long revision) {
         var request = RestoreObjectRequest.newBuilder()
                 .setResource(object.getResource())

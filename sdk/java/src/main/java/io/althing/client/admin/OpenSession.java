@@ -10,14 +10,14 @@ import java.util.Optional;
 /// A session of any client, as the cluster sees it. [io.althing.client.lease.Leases#find] returns
 /// its remaining time.
 ///
-/// @param user that opened it; empty if authentication was disabled then, and for callers other
-///     than root and that user
-/// @param label set by the client: a host, a program
-/// @param lockDelay how long its locks stay unavailable after it expires
-/// @param since approximate time of its opening; empty if the member that was asked does not know
-///     it
-/// @param holds at most 256
-/// @param waitsFor at most 256
+/// @param user the user who opened the session. It is empty if authentication was disabled then, or
+///     if the caller is neither root nor that user.
+/// @param label a description that the client chose, such as its host or program
+/// @param lockDelay how long the session's locks stay unavailable after it expires
+/// @param since approximately when the session was opened; empty if the responding member does not
+///     know
+/// @param holds up to 256 resources that the session holds
+/// @param waitsFor up to 256 resources that the session waits for
 public record OpenSession(
         long id,
         String user,

@@ -4,14 +4,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A lock of Redis' clients: a key that was created as lock libraries do it.
+/// A lock held by a Redis client. A key counts as a lock if it was created in the way that Redis
+/// lock libraries create theirs.
 ///
-/// @param database from 0 to 15
-/// @param holders what the clients have written: the string, or the first 10 fields of the hash.
-///     Each is cut after 200 bytes
-/// @param token the revision of its last change, as the command `ALTHING.REVISION` returns it
-/// @param since when it was taken
-/// @param expiresAt when it ends unless it is renewed; empty for never
+/// @param database the number of the Redis database, 0 to 15
+/// @param holders the key's string value, or the first 10 fields of its hash. Each is truncated to
+///     200 bytes.
+/// @param token the revision of the key's last change, as the command `ALTHING.REVISION` returns it
+/// @param since when the lock was acquired
+/// @param expiresAt when the lock expires unless it is renewed; empty if it never expires
 public record RedisLock(
         int database, String name, List<String> holders, long token, Instant since, Optional<Instant> expiresAt) {
     static RedisLock of(io.althing.api.v1.RedisLock wire) {

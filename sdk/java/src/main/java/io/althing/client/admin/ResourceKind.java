@@ -1,6 +1,7 @@
 package io.althing.client.admin;
 
-/// The kinds of resources that sessions hold. Each kind has its own names.
+/// The kinds of resources that a session can hold. Resources of different kinds are independent,
+/// even if they have the same name.
 public enum ResourceKind {
     /// A mutex or a read-write lock.
     LOCK,

@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A snapshot that is being received. Each piece is requested after the previous one was written,
-/// so memory holds one piece.
+/// The download of a snapshot. The next chunk is requested only after the previous chunk has been
+/// written, so only one chunk is in memory.
 public final class Snapshot implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
 

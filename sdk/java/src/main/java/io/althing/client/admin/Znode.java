@@ -9,10 +9,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A node of the tree that ZooKeeper's clients see.
+/// A node of the tree that ZooKeeper clients use.
 ///
-/// @param data empty for none, which differs from data without bytes
-/// @param ttl of a node of the kind [Kind#TTL]; otherwise zero
+/// @param data the node's data; empty if the data is null, which differs from zero bytes
+/// @param ttl the time to live of a [Kind#TTL] node; zero for all other kinds
 public record Znode(String path, Optional<Bytes> data, List<Acl> acl, Kind kind, Duration ttl, Stat stat) {
     public Znode {
         acl = List.copyOf(acl);
@@ -23,29 +23,29 @@ public record Znode(String path, Optional<Bytes> data, List<Acl> acl, Kind kind,
         PERSISTENT,
         /// Deleted with its session.
         EPHEMERAL,
-        /// Deleted some time after its last child.
+        /// The node is deleted some time after its last child was deleted.
         CONTAINER,
-        /// Deleted once it has no child and did not change for a time.
+        /// The node is deleted when it has no children and has not changed for its time to live.
         TTL
     }
 
-    /// What a group of clients may do with a node.
+    /// An entry of a node's access control list, which grants permissions to a group of clients.
     ///
-    /// @param permissions sum of 1 READ, 2 WRITE, 4 CREATE, 8 DELETE, 16 ADMIN
+    /// @param permissions a bit mask of 1 (READ), 2 (WRITE), 4 (CREATE), 8 (DELETE) and 16 (ADMIN)
     public record Acl(int permissions, String scheme, String id) {
         /// All permissions for every client.
         public static final Acl ANYONE = new Acl(31, "world", "anyone");
     }
 
-    /// ZooKeeper's attributes of a node.
+    /// The metadata of a node, as ZooKeeper defines it. A zxid is the id of a change.
     ///
-    /// @param czxid the change that created the node
-    /// @param mzxid the last change of its data
-    /// @param version number of changes of the data
-    /// @param cversion number of changes of the list of children
-    /// @param aversion number of changes of the ACL
-    /// @param ephemeralOwner the session of an ephemeral node, otherwise 0
-    /// @param pzxid the last change of the list of children
+    /// @param czxid the zxid at which the node was created
+    /// @param mzxid the zxid at which the data last changed
+    /// @param version the number of changes to the data
+    /// @param cversion the number of changes to the list of children
+    /// @param aversion the number of changes to the ACL
+    /// @param ephemeralOwner the id of the session that owns an ephemeral node; otherwise 0
+    /// @param pzxid the zxid at which the list of children last changed
     public record Stat(
             long czxid,
             long mzxid,
@@ -58,7 +58,7 @@ public record Znode(String path, Optional<Bytes> data, List<Acl> acl, Kind kind,
             int dataLength,
             int childCount,
             long pzxid) {
-        /// How many children were ever created: the next number for a sequential node.
+        /// Returns how many children were ever created. The next sequential child gets this number.
         public int createdChildren() {
             return (cversion + childCount) >>> 1;
         }
@@ -102,7 +102,7 @@ public record Znode(String path, Optional<Bytes> data, List<Acl> acl, Kind kind,
                 wire.getAclList().stream()
                         .map(each -> new Acl(each.getPermissions(), each.getScheme(), each.getId()))
                         .toList(),
-                // A kind that this version does not know is shown like a node that stays.
+                // A kind that this version does not know is reported as persistent.
                 wire.getKind() == ZnodeKind.UNRECOGNIZED
                         ? Kind.PERSISTENT
                         : Kind.valueOf(wire.getKind().name()),

@@ -22,11 +22,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The tree that ZooKeeper's clients see, for operators and to move a tree into the cluster.
-/// Programs use a ZooKeeper client. The ACLs of nodes do not apply here; with authentication
-/// enabled, a node needs the permission for the key with the same name.
+/// Lets operators read, change and import the tree that ZooKeeper clients use. Applications use a
+/// ZooKeeper client instead. This API ignores the ACLs of nodes. With authentication enabled,
+/// access to a node needs the permission for the key with the same name.
 public final class Znodes {
-    /// Matches every version of a node's data.
+    /// Pass this as the expected version to skip the version check.
     public static final int ANY_VERSION = -1;
 
     private static final int PAGE = 1000;
@@ -37,7 +37,8 @@ public final class Znodes {
         this.rpc = rpc;
     }
 
-    /// Fails with [io.althing.client.error.NotFoundException] if there is no such node.
+    /// Reads a node. Fails with [io.althing.client.error.NotFoundException] if the node does not
+    /// exist.
     public Answer<Znode> get(String path) {
         return rpc.ask(
                 ZnodesGrpc.getGetMethod(),
@@ -46,10 +47,10 @@ public final class Znodes {
                 Znode::of);
     }
 
-    /// Returns the children of a node, ordered by name. Pages are read while the stream is consumed:
-    /// it blocks, and fails as [Answer#await()] does.
+    /// Lists the children of a node, ordered by name. The stream fetches pages lazily, so consuming
+    /// it blocks and can throw as [Answer#await()] does.
     ///
-    /// @param isStatOnly whether data and ACLs are left out
+    /// @param isStatOnly whether to leave out data and ACLs
     public Stream<Znode> children(String path, boolean isStatOnly) {
         ListZnodesRequest.Builder request = ListZnodesRequest.newBuilder()
                 .setPath(path)
@@ -115,11 +116,12 @@ public final class Znodes {
                 decode);
     }
 
-    /// Prepares the import of a tree from a ZooKeeper ensemble: deletes all nodes. Later changes have
-    /// greater zxids than those of the ensemble, so that its clients can continue here.
+    /// Deletes existing nodes to prepare for importing a tree from a ZooKeeper ensemble. Changes
+    /// after the import get greater zxids than the ensemble's, so that its clients can switch to
+    /// this cluster.
     ///
-    /// @param source description for the audit log
-    /// @return how many nodes were deleted: repeat it until there are none
+    /// @param source a description of the ensemble, for the audit log
+    /// @return the number of deleted nodes; call this method again until it returns 0
     public Answer<Integer> beginImport(String source) {
         return rpc.ask(
                 ZnodesGrpc.getBeginImportMethod(),
@@ -128,10 +130,10 @@ public final class Znodes {
                 answer -> answer.getDeleted());
     }
 
-    /// Writes nodes as they are in the ensemble, with their Stat, in place of existing ones.
+    /// Imports nodes from a ZooKeeper ensemble with their metadata, and overwrites existing nodes.
     ///
-    /// @param nodes parents before their children
-    /// @param deleted paths to delete first, children before their parents
+    /// @param nodes the nodes to write, parents before their children
+    /// @param deleted the paths to delete first, children before their parents
     public Answer<Long> importNodes(List<Znode> nodes, List<String> deleted) {
         ImportZnodesRequest request = ImportZnodesRequest.newBuilder()
                 .addAllNodes(nodes.stream().map(Znode::toWire).toList())

@@ -28,14 +28,14 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Releases configuration, and shows its history and its clients, for operators and their tools.
-/// Programs use [Configs].
+/// Lets operators and their tools release configuration, and inspect its history and its clients.
+/// Applications use [Configs].
 ///
-/// Changes return the revision of their releases. They fail with
-/// [io.althing.client.error.RefusedException] if another client has changed the namespace, or if
-/// its releases need approval; nothing has changed then.
+/// Methods that make a change complete with the revision of the change, which identifies the new
+/// release. They fail with [io.althing.client.error.RefusedException], and change nothing, if
+/// another client has changed the namespace or if its releases need approval.
 public final class ConfigAdmin {
-    /// For a condition that any release meets.
+    /// Pass this as `ifRelease` or `ifRevision` to make a change unconditional.
     public static final long ANY = -1;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -48,16 +48,16 @@ public final class ConfigAdmin {
 
     /// A file to release.
     ///
-    /// @param ifRelease only if this is the current release; 0 if there must be none, [#ANY] for
-    ///     any
+    /// @param ifRelease the expected current release; 0 if the namespace must have none; [#ANY] to
+    ///     skip the check
     public record Publication(ConfigName name, ConfigFile file, long ifRelease) {}
 
-    /// Which clients get a canary: those with one of the IP addresses or labels, and a share of the
-    /// others.
+    /// Selects the clients that receive a canary: those that match one of the IP addresses or
+    /// labels, plus a percentage of the others.
     ///
-    /// @param ips `*` for all
-    /// @param zones the share is one of the clients in these zones; empty for all
-    /// @param percent 0 to 100
+    /// @param ips the clients' IP addresses; `*` matches all
+    /// @param zones restricts `percent` to clients in these zones; empty for all zones
+    /// @param percent the percentage of clients, 0 to 100
     public record CanaryRule(List<String> ips, List<String> labels, List<String> zones, int percent) {
         public CanaryRule {
             ips = List.copyOf(ips);
@@ -79,13 +79,13 @@ public final class ConfigAdmin {
         }
     }
 
-    /// A release.
+    /// A published version of a namespace's file.
     ///
-    /// @param revision identifies it within the namespace
+    /// @param revision identifies the release within its namespace
     /// @param kind `PUBLISHED`, `ROLLBACK`, `CANARY`, `PROMOTION` or `REMOVAL`
-    /// @param source the release whose file this one has; 0 for a file of its own
-    /// @param authors who wrote the file
-    /// @param user who released it; empty if authentication was off
+    /// @param source the earlier release whose file this release reuses; 0 if the file is new
+    /// @param authors the users who wrote the file
+    /// @param user the user who released the file; empty if authentication was disabled
     public record Release(
             long revision,
             String kind,
@@ -108,11 +108,12 @@ public final class ConfigAdmin {
         }
     }
 
-    /// A canary.
+    /// A release that only the clients selected by `rule` receive.
     ///
-    /// @param haltAfterFailures it is halted once so many clients have failed with it; 0 for never
-    /// @param promoteAt when it is released for all clients; null for never
-    /// @param haltReason empty while it runs
+    /// @param haltAfterFailures the number of failed clients at which the canary is halted; 0 for
+    ///     never
+    /// @param promoteAt when the canary is released to all clients; null for never
+    /// @param haltReason why the canary was halted; empty while it runs
     public record Canary(
             String name,
             Release release,
@@ -131,11 +132,11 @@ public final class ConfigAdmin {
         }
     }
 
-    /// What became of a release at a client.
+    /// The status of a release at one client.
     ///
     /// @param client the name that the client gave itself
     /// @param status `SENT`, `APPLIED`, `REFUSED` or `UNHEALTHY`
-    /// @param message why it failed
+    /// @param message the reason for a failure
     public record ClientState(
             String client,
             String ip,
@@ -158,11 +159,12 @@ public final class ConfigAdmin {
         }
     }
 
-    /// A namespace with everything that this client may read of it.
+    /// The parts of a namespace's state that the caller may read.
     ///
-    /// @param releases the current release; empty if there is none
-    /// @param draft null if there is none
-    /// @param settingsRevision of the last change of the settings; 0 if there are none
+    /// @param releases a list with only the current release; empty if there is none
+    /// @param draft the draft; null if there is none
+    /// @param settingsRevision the revision at which the settings last changed; 0 if there are no
+    ///     settings
     public record Description(
             List<Release> releases,
             List<Canary> canaries,
@@ -187,33 +189,33 @@ public final class ConfigAdmin {
         }
     }
 
-    /// Returns null for 0.
+    /// Converts epoch milliseconds to an instant, and 0 to null.
     static @Nullable Instant instant(long millis) {
         return millis == 0 ? null : Instant.ofEpochMilli(millis);
     }
 
-    /// A namespace in a list.
+    /// A summary of a namespace, as [ConfigAdmin#list] returns it.
     ///
-    /// @param release the current one; 0 for none
+    /// @param release the revision of the current release; 0 if there is none
     public record Summary(ConfigName name, long release, boolean hasDraft, int canaries, int clients) {}
 
-    /// A part of a list.
+    /// One page of the list of namespaces.
     ///
-    /// @param next continues the list; empty at its end
+    /// @param next the token of the next page; empty on the last page
     public record Page(List<Summary> namespaces, String next) {
         public Page {
             namespaces = List.copyOf(namespaces);
         }
     }
 
-    /// Drafts and their reviews.
+    /// Returns the API that edits and reviews drafts.
     public ConfigDrafts drafts() {
         return new ConfigDrafts(rpc);
     }
 
-    /// Releases files for all clients, in one revision or not at all: at most 100.
+    /// Releases up to 100 files to all clients atomically, in one revision.
     ///
-    /// @param reason for people, as in all changes
+    /// @param reason a human-readable explanation of the change
     public Answer<Long> publish(List<Publication> files, String reason) {
         PublishConfigRequest.Builder request = PublishConfigRequest.newBuilder().setReason(reason);
         for (Publication each : files) {
@@ -226,7 +228,8 @@ public final class ConfigAdmin {
                 ConfigsGrpc.getPublishMethod(), request.setRequest(newNumber()).build());
     }
 
-    /// Identifies a request, so that a repetition has no second effect.
+    /// Returns a random request id, by which the cluster recognizes a retry and applies it only
+    /// once.
     static long newNumber() {
         return RANDOM.nextLong() | 1L << Long.SIZE - 1;
     }
@@ -247,7 +250,8 @@ public final class ConfigAdmin {
         return change(ConfigsGrpc.getRollbackMethod(), request);
     }
 
-    /// Leaves a namespace without a file. Its history stays, and programs keep their last value.
+    /// Removes the file of a namespace. The history is kept, and running applications keep their
+    /// last value.
     public Answer<Long> remove(ConfigName name, String reason) {
         RemoveConfigRequest request = RemoveConfigRequest.newBuilder()
                 .setNamespace(name.toWire())
@@ -257,11 +261,13 @@ public final class ConfigAdmin {
         return change(ConfigsGrpc.getRemoveMethod(), request);
     }
 
-    /// Releases a file for some clients, and replaces the canary of the same name.
+    /// Releases a file to the clients that the rule selects. An existing canary with the same name
+    /// is replaced.
     ///
-    /// @param haltAfterFailures it is halted once this many clients have failed; 0 for never
-    /// @param promoteAfter it is released for all clients after this time if at least one has
-    ///     applied it and none has failed; zero for never
+    /// @param haltAfterFailures the number of failed clients at which the canary is halted; 0 for
+    ///     never
+    /// @param promoteAfter the time after which the file is released to all clients, provided that
+    ///     at least one client has applied it and none has failed; zero for never
     public Answer<Long> startCanary(
             ConfigName name,
             String canary,
@@ -297,7 +303,7 @@ public final class ConfigAdmin {
 
     /// Ends a canary.
     ///
-    /// @param isPromoted whether all clients get its file, rather than none
+    /// @param isPromoted true to release the canary's file to all clients; false to withdraw it
     public Answer<Long> endCanary(ConfigName name, String canary, boolean isPromoted, String reason) {
         EndCanaryRequest request = EndCanaryRequest.newBuilder()
                 .setNamespace(name.toWire())
@@ -309,11 +315,11 @@ public final class ConfigAdmin {
         return change(ConfigsGrpc.getEndCanaryMethod(), request);
     }
 
-    /// Returns the namespaces that this client may read.
+    /// Returns one page of the namespaces that the caller may read.
     ///
-    /// @param names only those with these first names: organisation, application, environment,
-    ///     cluster
-    /// @param page [Page#next()] of the page before; empty for the first one
+    /// @param names the leading name parts to match, in this order: organisation, application,
+    ///     environment, cluster
+    /// @param page [Page#next()] of the previous page; empty for the first page
     public Answer<Page> list(List<String> names, String page) {
         ListNamespacesRequest request = ListNamespacesRequest.newBuilder()
                 .addAllNames(names)
@@ -345,8 +351,8 @@ public final class ConfigAdmin {
 
     /// Replaces all settings of a namespace, and returns the revision of the change.
     ///
-    /// @param ifRevision only if the settings have this revision; 0 if there must be none, [#ANY]
-    ///     for any
+    /// @param ifRevision the expected revision of the settings; 0 if there must be no settings yet;
+    ///     [#ANY] to skip the check
     public Answer<Long> saveSettings(ConfigName name, ConfigSettings settings, long ifRevision, String reason) {
         PutNamespaceSettingsRequest.Builder request = PutNamespaceSettingsRequest.newBuilder()
                 .setNamespace(name.toWire())
@@ -358,10 +364,10 @@ public final class ConfigAdmin {
                 (ifRevision == ANY ? request : request.setIfRevision(ifRevision)).build());
     }
 
-    /// Returns releases, the newest first, canaries included.
+    /// Returns the releases of a namespace, including canaries, the newest first.
     ///
-    /// @param before only older ones than this; 0 for all
-    /// @param limit at most 100
+    /// @param before only releases older than this revision are returned; 0 for all
+    /// @param limit the maximum number of releases, at most 100
     public Answer<List<Release>> history(ConfigName name, long before, int limit) {
         ConfigHistoryRequest request = ConfigHistoryRequest.newBuilder()
                 .setNamespace(name.toWire())

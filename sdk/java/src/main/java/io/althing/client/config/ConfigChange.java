@@ -4,22 +4,22 @@ import java.util.Collections;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// A change of a configuration.
+/// A change of a configuration, as listeners receive it.
 ///
-/// @param before null for the first value
-/// @param items the difference of the files' [items][ConfigFile#items()], by key. Empty if the
-///     files are neither properties nor YAML nor JSON
-/// @param release the release that clients have now
-/// @param <T> type of the value
+/// @param before the previous value; null in a listener's first call
+/// @param items the [items][ConfigFile#items()] that differ, by key. Empty unless the files are
+///     properties, YAML or JSON.
+/// @param release the revision of the release that is now in use
+/// @param <T> the type of the parsed value
 public record ConfigChange<T>(@Nullable T before, T now, SortedMap<String, Item> items, long release)
         implements ItemChanges {
     public ConfigChange {
         items = Collections.unmodifiableSortedMap(items);
     }
 
-    /// The values of one item.
+    /// The old and the new value of one item.
     ///
-    /// @param before null if the item was added
-    /// @param now null if it was removed
+    /// @param before the old value; null if the item was added
+    /// @param now the new value; null if the item was removed
     public record Item(@Nullable String before, @Nullable String now) {}
 }

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The next release of a namespace while people edit and review it. Each namespace has at most one
-/// draft.
+/// Edits, reviews and releases drafts. A draft is a proposed next release of a namespace. Each
+/// namespace has at most one draft.
 public final class ConfigDrafts {
     private final Rpc rpc;
 
@@ -24,15 +24,16 @@ public final class ConfigDrafts {
         this.rpc = rpc;
     }
 
-    /// A draft.
+    /// A proposed next release of a namespace.
     ///
-    /// @param revision of its last change; reviews and releases name it
-    /// @param base the release that it was made from; 0 for none
-    /// @param authors none of them can approve it
-    /// @param user who changed it last, at `time` and for `reason`
-    /// @param reviews of this revision
-    /// @param releaseAt when it is released; null if that is not scheduled
-    /// @param problem why it was not released as scheduled; empty for none
+    /// @param revision the revision of the draft's last change; pass it to review, release or
+    ///     delete the draft
+    /// @param base the release on which the draft is based; 0 if there is none
+    /// @param authors the users who wrote the draft, and who therefore cannot approve it
+    /// @param user the user who last changed the draft, at `time` and for `reason`
+    /// @param reviews the reviews of this revision of the draft
+    /// @param releaseAt the scheduled time of the release; null if none is scheduled
+    /// @param problem why the scheduled release failed; otherwise empty
     public record Draft(
             long revision,
             ConfigFile file,
@@ -88,12 +89,16 @@ public final class ConfigDrafts {
         }
     }
 
-    /// The result of saving a draft.
+    /// The result of saving a draft. The last four components describe a concurrent change, if
+    /// there was one.
     ///
-    /// @param revision of the draft; 0 if it was not saved, because another change came first
-    /// @param merged both changes; save it again with `current` as the original
-    /// @param conflicts how many places both have changed. They have both texts between markers
-    /// @param changedBy who made the other change
+    /// @param revision the draft's new revision; 0 if it was not saved because of a concurrent
+    ///     change
+    /// @param merged the text with both changes merged; save it again with `current` as the
+    ///     original
+    /// @param conflicts the number of places that both sides changed. `merged` shows both versions
+    ///     there, between conflict markers.
+    /// @param changedBy the user who made the concurrent change
     public record Saved(long revision, String merged, String current, int conflicts, String changedBy) {}
 
     /// Returns the draft; empty if there is none, or if this client may not read it.
@@ -101,10 +106,12 @@ public final class ConfigDrafts {
         return new ConfigAdmin(rpc).describe(name).map(found -> Optional.ofNullable(found.draft()));
     }
 
-    /// Saves a file as the draft, unless another change came first.
+    /// Saves a file as the draft. After a concurrent change, nothing is saved and the result
+    /// contains a merged text.
     ///
-    /// @param original the text that the editor began with: that of the draft, else of the release
-    /// @param reason for people
+    /// @param original the text before the edit: the draft's text if there was a draft, otherwise
+    ///     the release's text
+    /// @param reason a human-readable explanation of the change
     public Answer<Saved> save(ConfigName name, ConfigFile file, String original, String reason) {
         SaveDraftRequest request = SaveDraftRequest.newBuilder()
                 .setNamespace(name.toWire())
@@ -138,9 +145,9 @@ public final class ConfigDrafts {
                 ConfigsGrpc.getReviewDraftMethod(), request, RetryMode.DEDUPLICATED, answer -> answer.getRevision());
     }
 
-    /// Releases a draft for all clients.
+    /// Releases a draft to all clients, now or at a later time.
     ///
-    /// @param at when; [Instant#EPOCH] for now
+    /// @param at the time of the release; [Instant#EPOCH] to release now
     public Answer<Long> release(ConfigName name, long draft, Instant at, String reason) {
         ReleaseDraftRequest request = ReleaseDraftRequest.newBuilder()
                 .setNamespace(name.toWire())

@@ -11,11 +11,12 @@ import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A file of configuration, exactly as it was released.
+/// A configuration file, exactly as it was released.
 ///
-/// @param labels what other protocols keep beside the text, such as Nacos' `encryptedDataKey`
+/// @param labels metadata that other protocols store with the text, such as Nacos'
+///     `encryptedDataKey`
 public record ConfigFile(Format format, String text, Map<String, String> labels) {
-    /// What the text is.
+    /// The format of the file's text.
     public enum Format {
         PROPERTIES,
         YAML,
@@ -25,12 +26,13 @@ public record ConfigFile(Format format, String text, Map<String, String> labels)
         HTML,
         TEXT;
 
-        /// Returns the usual ending of such files, such as `json`.
+        /// Returns the usual file name extension of this format, such as `json`.
         public String extension() {
             return this == TEXT ? "txt" : name().toLowerCase(Locale.ROOT);
         }
 
-        /// Returns the format of a file with this name; [#TEXT] if it has no known ending.
+        /// Returns the format that the extension of a file name indicates, or [#TEXT] for an
+        /// unknown extension.
         public static Format ofFile(String name) {
             String extension = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
             if (extension.equals("yml")) {
@@ -53,8 +55,9 @@ public record ConfigFile(Format format, String text, Map<String, String> labels)
         this(format, text, Map.of());
     }
 
-    /// Returns the items of properties, YAML or JSON by key. The key of a nested value is its path,
-    /// such as `servers[0].port`. Values are as they are written; null and an empty list are empty.
+    /// Parses a properties, YAML or JSON file into keys and values. The key of a nested value is
+    /// its path, such as `servers[0].port`. Values keep their original spelling. A null and an
+    /// empty list both become the empty string.
     ///
     /// @throws IllegalArgumentException if the file has another format, or is malformed
     public SortedMap<String, String> items() {

@@ -3,12 +3,12 @@ package io.althing.client.config;
 import io.althing.api.v1.ConfigNamespace;
 import java.util.List;
 
-/// Names a file of configuration, which is released and read as a whole: a namespace. Each part has
-/// 1 to 256 characters, without slashes and control characters.
+/// The name of a namespace. A namespace is one configuration file that is released and read as a
+/// whole. Each part of the name has 1 to 256 characters, without slashes or control characters.
 ///
-/// @param environment such as `production`
-/// @param cluster a part of an environment with values of its own, such as a data centre. Where it
-///     has none, those of the cluster `default` apply
+/// @param environment the deployment stage, such as `production`
+/// @param cluster a part of the environment that can have its own values, such as a data centre. If
+///     it has none, the values of the cluster `default` apply.
 public record ConfigName(String organisation, String application, String environment, String cluster, String name) {
     private static final String DEFAULT = "default";
     private static final int LENGTH_MAX = 256;
@@ -25,7 +25,7 @@ public record ConfigName(String organisation, String application, String environ
         }
     }
 
-    /// A namespace in the default organisation, environment and cluster.
+    /// Returns the name of a namespace in the default organisation, environment and cluster.
     public static ConfigName of(String application, String name) {
         return new ConfigName(DEFAULT, application, DEFAULT, DEFAULT, name);
     }
@@ -42,12 +42,14 @@ public record ConfigName(String organisation, String application, String environ
         return new ConfigName(organisation, application, environment, other, name);
     }
 
-    /// Returns the parts with slashes between them, as permissions and the audit log have them.
+    /// Returns the five parts joined by slashes. Permissions and the audit log use this form.
     public String path() {
         return String.join("/", organisation, application, environment, cluster, name);
     }
 
-    /// @param path as [#path] returns it
+    /// Parses a name in the form that [#path] returns.
+    ///
+    /// @throws IllegalArgumentException unless the path has five valid parts
     public static ConfigName parse(String path) {
         String[] parts = path.split("/", -1);
         if (parts.length != PARTS) {

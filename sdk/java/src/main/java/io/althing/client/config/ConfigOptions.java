@@ -8,19 +8,19 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a program describes itself, which decides about canaries, and how it starts without the
-/// cluster.
+/// The options of a configuration subscription. They describe this instance, which determines the
+/// canaries that it receives, and let it start while the cluster is down.
 ///
-/// @param client name of this instance, the same after a restart; shown to operators with the
-///     release that the instance has
-/// @param zone data centre or availability zone; empty for none. The configuration of a cluster
-///     with this name is preferred to that of the cluster `default`
-/// @param labels canaries can be for certain labels
-/// @param snapshots folder for a file with the last accepted configuration, which is used if the
-///     cluster does not respond at the start; null for none
-/// @param snapshotSecret from which the key is derived that encrypts and signs these files. With an
-///     empty one, only the permissions of the folder protect them
-/// @param snapshotAfter how long a start waits for the cluster before it uses the file
+/// @param client the name of this instance, which should survive restarts. Operators see it next to
+///     the release that the instance uses.
+/// @param zone the data centre or availability zone; empty for none. The configuration of the
+///     [ConfigName#cluster()] with this name takes precedence over that of `default`.
+/// @param labels the labels by which a canary can select this instance
+/// @param snapshots the folder in which the last accepted configuration is saved; null to save
+///     nothing. The saved file is used if the cluster does not respond at startup.
+/// @param snapshotSecret the secret from which the key that encrypts and signs the saved files is
+///     derived. If it is empty, only file permissions protect the files.
+/// @param snapshotAfter how long to wait for the cluster at startup before using the saved file
 public record ConfigOptions(
         String client,
         String zone,
@@ -37,7 +37,8 @@ public record ConfigOptions(
         }
     }
 
-    /// The name of this machine or container, no zone, no labels, no snapshots.
+    /// Returns options with the host name as the client's name, and without a zone, labels or
+    /// snapshots.
     public static ConfigOptions defaults() {
         return new ConfigOptions(hostName(), "", List.of(), null, "", SNAPSHOT_AFTER);
     }
@@ -66,7 +67,10 @@ public record ConfigOptions(
         return new ConfigOptions(client, zone, List.of(others), snapshots, snapshotSecret, snapshotAfter);
     }
 
-    /// @param secret empty for none
+    /// Returns options that save the last accepted configuration in a folder.
+    ///
+    /// @param secret the secret that encrypts the saved files; if empty, only file permissions
+    ///     protect them
     public ConfigOptions snapshots(Path folder, String secret) {
         return new ConfigOptions(client, zone, labels, folder, secret, snapshotAfter);
     }

@@ -2,44 +2,54 @@ package io.althing.client.config;
 
 import java.util.SortedMap;
 
-/// Makes the value that a program uses of a file. Immutable values are best: all threads read them.
+/// Parses a configuration file into the object that the application uses. All threads share that
+/// object, so it should be immutable.
 ///
 /// ```java
 /// ConfigParser<Limits> limits = ConfigParser.record(Limits.class);
 /// ConfigParser<Routes> routes = file -> jackson.readValue(file.text(), Routes.class);
 /// ```
 ///
-/// @param <T> type of the value
+/// @param <T> the type of the parsed value
 @FunctionalInterface
 public interface ConfigParser<T> {
-    /// @throws Exception if the file is not acceptable. The program keeps the value that it has,
-    ///     and the message is reported to the cluster, so it must not have secrets
+    /// Parses and validates a file. The result must not be null.
+    ///
+    /// @throws Exception to reject the file. The application then keeps its previous value. The
+    ///     exception's message is reported to the cluster, so it must not contain secrets.
     T parse(ConfigFile file) throws Exception;
 
-    /// The text.
+    /// Returns a parser that yields the file's text unchanged.
     static ConfigParser<String> text() {
         return ConfigFile::text;
     }
 
-    /// The [items][ConfigFile#items()] of properties, YAML or JSON by key.
+    /// Returns a parser that yields the [keys and values][ConfigFile#items()] of a properties, YAML
+    /// or JSON file.
     static ConfigParser<SortedMap<String, String>> items() {
         return ConfigFile::items;
     }
 
-    /// A record whose components have the names of the items. The component
-    /// `perSecond` is the item `perSecond`, `per-second` or `per_second`; a component of a record
-    /// type has the items that begin with its name and a dot. Further types are texts, numbers,
-    /// booleans, enums, [java.time.Duration] (such as `10s`), [java.util.Optional],
-    /// [java.util.List] (divided by commas, or the items `name[0]`, `name[1]` and so on) and
-    /// [java.util.Map] with texts as keys.
+    /// Returns a parser that binds the file's items to the components of a record, by name. For
+    /// example, the component `perSecond` matches the item `perSecond`, `per-second` or
+    /// `per_second`. A component can have these types:
     ///
-    /// The file is refused if an item is missing, except for an `Optional`, a `List` or a `Map`,
-    /// and if the constructor throws an exception: check the values there.
+    /// - a string, number, boolean or enum
+    /// - [java.time.Duration], written like `10s`
+    /// - another record, which is bound to the items that begin with the component's name and a dot
+    /// - [java.util.List], written with commas or as the items `name[0]`, `name[1]` and so on
+    /// - [java.util.Map] with string keys
+    /// - [java.util.Optional]
+    ///
+    /// The parser rejects a file that lacks an item, unless the component is an `Optional`, `List`
+    /// or `Map`. It also rejects the file if the record's constructor throws, so validate the
+    /// values there.
     static <T extends Record> ConfigParser<T> record(Class<T> type) {
         return file -> new RecordBinder(file.items()).bind(type, null);
     }
 
-    /// As [#record(Class)], but missing items have the values of this object.
+    /// Returns a parser like [#record(Class)] that takes the values of missing items from
+    /// `defaults`.
     static <T extends Record> ConfigParser<T> record(T defaults) {
         @SuppressWarnings("unchecked") // The class of an object is that of its type.
         Class<T> type = (Class<T>) defaults.getClass();

@@ -20,18 +20,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the cluster which releases this program has, one report after the other. The reports are
-/// attached to a lease, so they disappear with the program.
+/// Reports to the cluster which releases this application uses, one report at a time. The reports
+/// are attached to a lease, so they disappear when the application stops.
 final class ConfigReports {
     private static final System.Logger LOG = System.getLogger(ConfigReports.class.getName());
     private static final Duration TTL = Duration.ofSeconds(15);
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// Thousands of programs apply a release at the same time. Their reports, each a write, must not
-    /// delay the release at the others.
+    /// Reports of success are spread randomly up to this delay. Thousands of applications can apply
+    /// a release at once, and their reports are writes that must not delay its delivery to others.
     private static final long SPREAD_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /// Until then, other programs may still wait for the release.
+    /// The minimum delay of a report of success. Until then, other applications may still be
+    /// waiting for the release.
     private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Rpc rpc;
@@ -53,7 +54,8 @@ final class ConfigReports {
         this.leases = leases;
     }
 
-    /// Sends a report of a failure at once, because it can halt a canary, and others within two seconds.
+    /// Queues a report. A failure is sent immediately, because it can halt a canary. A success is
+    /// sent within two seconds.
     void report(ConfigName name, ReportConfigRequest report) {
         lock.lock();
         try {
@@ -145,7 +147,7 @@ final class ConfigReports {
         if (isRefused) {
             LOG.log(System.Logger.Level.WARNING, "the cluster refuses reports about " + name, failure);
         } else {
-            // If the lease has ended, another one follows.
+            // Send the report again. If the lease has expired, a new lease will be granted.
             lock.lock();
             try {
                 due.add(name);

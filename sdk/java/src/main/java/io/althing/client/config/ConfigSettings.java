@@ -3,13 +3,14 @@ package io.althing.client.config;
 import io.althing.api.v1.NamespaceSettings;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of a namespace. They apply to it in all clusters.
+/// The settings of a namespace. They apply for every [ConfigName#cluster()].
 ///
-/// @param isPublic whether namespaces with the same name of other applications inherit from it
-/// @param parent whose items apply where the namespace has none; null for none
-/// @param approvals how many users must approve a draft before its release
-/// @param releasesKept how many releases the history has at least; 0 for all
-/// @param schema a JSON Schema that files must comply with; empty for none
+/// @param isPublic whether other applications' namespaces with the same name inherit from this
+///     namespace
+/// @param parent the namespace from which missing items are inherited; null for none
+/// @param approvals the number of users who must approve a draft before its release
+/// @param releasesKept the minimum number of releases that the history keeps; 0 to keep all
+/// @param schema a JSON Schema that files must satisfy; empty for none
 public record ConfigSettings(
         String description,
         boolean isPublic,

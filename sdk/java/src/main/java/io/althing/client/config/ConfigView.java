@@ -29,14 +29,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The configuration of one namespace, kept up to date by the cluster. Reading it costs no request.
+/// A local copy of one namespace's configuration, which the cluster keeps up to date. Reading it
+/// sends no request.
 ///
-/// **It keeps what works.** If a release cannot be parsed, and if the file is removed, the last
-/// accepted value stays. The cluster is told, so that operators see it and a canary is halted.
+/// **The view keeps the last good value** if a release cannot be parsed or the file is removed. A
+/// release that cannot be parsed is reported to the cluster, where operators see the failure and it
+/// can halt a canary.
 ///
 /// All methods are thread-safe.
 ///
-/// @param <T> type of the value
+/// @param <T> the type of the parsed value
 public final class ConfigView<T> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ConfigView.class.getName());
     private static final int REASON_LENGTH_MAX = 500;
@@ -52,7 +54,7 @@ public final class ConfigView<T> implements AutoCloseable {
     private final CompletableFuture<ConfigView<T>> started = new CompletableFuture<>();
     private final Set<Consumer<ConfigChange<T>>> listeners = ConcurrentHashMap.newKeySet();
 
-    /// Parses, calls listeners and writes files, one after the other.
+    /// Runs the parser, the listeners and the snapshot writes, one at a time.
     private final SequentialExecutor worker;
 
     private record Current<T>(ClientConfig wire, ConfigFile file, T value) {}
@@ -109,12 +111,12 @@ public final class ConfigView<T> implements AutoCloseable {
         return new Answer<>(started, rpc.callbacks());
     }
 
-    /// Returns the value. Before the first response has arrived, this waits for it, at most for the
-    /// timeout of a request.
+    /// Returns the current value. Until the cluster's first response arrives, this method blocks
+    /// for up to the request timeout.
     ///
-    /// @throws NotFoundException if there never was a file
-    /// @throws RefusedException if there is no acceptable one; the cause is the exception of the
-    ///     parser
+    /// @throws NotFoundException if the view has never received a file
+    /// @throws RefusedException if the parser has rejected every file so far; the cause is the
+    ///     parser's exception
     /// @throws UnavailableException if the cluster cannot be reached and there is no snapshot
     public T get() {
         Current<T> now = current;
@@ -140,7 +142,8 @@ public final class ConfigView<T> implements AutoCloseable {
         }
     }
 
-    /// Returns the release of the value; 0 if there is none.
+    /// Returns the revision of the release that the current value comes from, or 0 if there is
+    /// none.
     public long release() {
         Current<T> now = current;
         return now == null || now.wire().getSourcesCount() == 0
@@ -148,14 +151,17 @@ public final class ConfigView<T> implements AutoCloseable {
                 : now.wire().getSources(0).getRelease();
     }
 
-    /// Whether the program runs on the file of its last run, because the cluster has not responded.
+    /// Returns whether the value comes from the snapshot that an earlier run saved. This happens if
+    /// the cluster has not responded, or if the parser rejected its current release.
     public boolean isFromSnapshot() {
         return isFromSnapshot;
     }
 
-    /// Calls a listener with the value, now if there is one and after each change. Calls come one
-    /// at a time. If a listener throws an exception, the cluster is told that this instance has a
-    /// problem with the release. Returns a task that removes the listener.
+    /// Registers a listener. It is called with the current value, if there is one, and then after
+    /// each change. Calls never overlap. If the listener throws, the view reports a problem with
+    /// the release to the cluster.
+    ///
+    /// @return an action that unregisters the listener
     public Runnable onChange(Consumer<ConfigChange<T>> listener) {
         worker.execute(() -> {
             listeners.add(listener);
@@ -167,10 +173,10 @@ public final class ConfigView<T> implements AutoCloseable {
         return () -> worker.execute(() -> listeners.remove(listener));
     }
 
-    /// Tells the cluster that this instance has a problem since it has applied the release. Enough
-    /// of these reports halt a canary.
+    /// Reports to the cluster that this instance has had a problem since it applied the current
+    /// release. Enough such reports halt a canary.
     ///
-    /// @param reason for operators, without secrets
+    /// @param reason a description for operators, which must not contain secrets
     public void reportProblem(String reason) {
         worker.execute(() -> {
             Current<T> now = current;
@@ -271,7 +277,8 @@ public final class ConfigView<T> implements AutoCloseable {
         return ItemChanges.between(before == null ? Map.of() : items(before.file()), items(now.file()));
     }
 
-    /// The program's parser may accept a file that is malformed by the rules of its format.
+    /// Returns the items of a file, or none if it is malformed. The application's own parser may
+    /// have accepted such a file.
     private Map<String, String> items(ConfigFile file) {
         try {
             return file.hasItems() ? file.items() : Map.of();
@@ -328,7 +335,8 @@ public final class ConfigView<T> implements AutoCloseable {
             }
         }
 
-        /// Permissions can be granted later, so the stream is opened again.
+        /// Fails the start or logs the error. The stream is reopened anyway, because the permission
+        /// may be granted later.
         @Override
         public void refused(AlthingException why) {
             if (!started.completeExceptionally(why) && !isRefused) {
@@ -337,7 +345,8 @@ public final class ConfigView<T> implements AutoCloseable {
             isRefused = true;
         }
 
-        /// Members refuse streams while there is no leader, but respond to a single request.
+        /// Falls back to a single read if the view has not started yet. Without a leader, members
+        /// reject streams but still answer such a read.
         @Override
         public void interrupted(AlthingException why) {
             if (started.isDone()) {

@@ -43,9 +43,9 @@ public final class Configs implements AutoCloseable {
         return view.start();
     }
 
-    /// Reads a file once, as clients get it that match no canary, with inherited items.
+    /// Reads a file once, including inherited items and ignoring canaries.
     ///
-    /// Fails with [io.althing.client.error.NotFoundException] if there is none.
+    /// Fails with [io.althing.client.error.NotFoundException] if the namespace has no file.
     public Answer<ConfigFile> read(ConfigName name) {
         GetConfigRequest request =
                 GetConfigRequest.newBuilder().setNamespace(name.toWire()).build();

@@ -14,19 +14,20 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/// The values of YAML or JSON by their paths, such as `servers[0].port`. Values stay as they are
-/// written: read as a number, the version `1.10` would become `1.1`. Messages of exceptions quote
-/// nothing of the file, which can have secrets.
+/// Flattens YAML or JSON into values keyed by their paths, such as `servers[0].port`. Values keep
+/// their original spelling, because the version `1.10` would become `1.1` if it were parsed as a
+/// number. Exception messages never quote the file, which can contain secrets.
 final class DocumentItems {
     private static final int DEPTH_MAX = 100;
 
-    /// Aliases, and long names above many values, let a short text stand for any amount. The limit
-    /// is that of the server: a multiple of the text and of this minimum.
+    /// Limits the flattened size to this multiple of the text's length plus [#TEXT_LENGTH_MIN], as
+    /// the server does. Without a limit, aliases or long paths could expand a short text to any
+    /// size.
     private static final int GROWTH_MAX = 32;
 
     private static final int TEXT_LENGTH_MIN = 16 << 10;
 
-    /// About the memory that a value takes besides its characters, in characters.
+    /// The approximate memory overhead of one value, counted in characters.
     private static final int VALUE_SIZE = 50;
 
     private final SortedMap<String, String> items = new TreeMap<>();
@@ -36,7 +37,8 @@ final class DocumentItems {
         left = (long) GROWTH_MAX * (text.length() + TEXT_LENGTH_MIN);
     }
 
-    /// JSON is YAML, too. Later documents of a file replace the values of earlier ones.
+    /// Flattens YAML, or JSON as a subset of YAML. If the file has several documents, later values
+    /// override earlier ones.
     ///
     /// @throws IllegalArgumentException if the text is malformed, too deep, or too large
     static SortedMap<String, String> of(String text) {

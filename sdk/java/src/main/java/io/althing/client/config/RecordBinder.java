@@ -19,12 +19,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Makes records of items. Messages of its exceptions have the names of items, but not their
-/// values, which can be secrets.
+/// Binds configuration items to the components of records. Exception messages name the items but
+/// never include their values, which can be secrets.
 final class RecordBinder {
     private static final Pattern DURATION = Pattern.compile("(\\d+)\\s*(ms|s|m|h|d)");
 
-    /// An item by its normalised key.
+    /// An item with its key as the file spells it.
     private record Item(String key, String value) {}
 
     private final NavigableMap<String, Item> items = new TreeMap<>();
@@ -41,7 +41,9 @@ final class RecordBinder {
         return bind(type, "", defaults);
     }
 
-    /// @param prefix of the items; empty, or with a dot at its end
+    /// Creates a record from the items under a prefix.
+    ///
+    /// @param prefix the common prefix of the items' keys; either empty or ending in a dot
     private <T> T bind(Class<T> type, String prefix, @Nullable Object defaults) throws ReflectiveOperationException {
         RecordComponent[] components = type.getRecordComponents();
         Object[] values = new Object[components.length];
@@ -132,7 +134,7 @@ final class RecordBinder {
         return next != null && next.startsWith(normalised(element));
     }
 
-    /// Returns the next parts of the keys that begin with a name and a dot.
+    /// Returns the distinct key segments that directly follow `name` and a dot.
     private List<String> below(String name) {
         String prefix = normalised(name) + ".";
         int depth = prefix.length() - prefix.replace(".", "").length();
@@ -147,7 +149,9 @@ final class RecordBinder {
         return new IllegalArgumentException("the item " + name + " cannot be of the type " + type.getTypeName());
     }
 
-    /// @param value without spaces around it
+    /// Converts an item's text to a scalar type.
+    ///
+    /// @param value the text without surrounding whitespace
     private static Object scalar(Class<?> type, String key, String value, String original) {
         try {
             if (type == String.class) {

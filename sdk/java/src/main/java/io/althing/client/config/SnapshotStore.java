@@ -21,10 +21,10 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// The last accepted configuration on disk, encrypted and signed with AES-256-GCM. A failure is
-/// logged and has no other effect.
+/// Stores the last accepted configuration on disk, encrypted and authenticated with AES-256-GCM.
+/// Failures are only logged.
 ///
-/// A file has a version, a salt and a nonce of 12 bytes each, and the encrypted message.
+/// The file consists of a version byte, a 12-byte salt, a 12-byte nonce, and the encrypted message.
 final class SnapshotStore {
     private static final System.Logger LOG = System.getLogger(SnapshotStore.class.getName());
     private static final byte VERSION = 1;
@@ -38,7 +38,8 @@ final class SnapshotStore {
     private final ConfigName name;
     private final String secret;
 
-    /// Derived with each start: it takes a while.
+    /// The salt of the encryption key. The key is derived only at the first write, because
+    /// derivation is slow.
     private final byte[] salt = new byte[SALT_BYTES];
 
     private @Nullable SecretKeySpec key;
@@ -48,7 +49,7 @@ final class SnapshotStore {
 
     private boolean isClosed;
 
-    /// @param savedAt when it was last saved
+    /// A configuration read from disk, with the time at which it was saved.
     record Saved(ClientConfig config, Instant savedAt) {}
 
     SnapshotStore(Path folder, ConfigName name, String secret) {
@@ -126,7 +127,7 @@ final class SnapshotStore {
     }
 
     private SecretKeySpec key(byte[] saltOfKey) throws GeneralSecurityException {
-        // The derivation refuses an empty text.
+        // The prefix is needed because key derivation rejects an empty password.
         char[] characters = ("althing" + secret).toCharArray();
         byte[] derived = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                 .generateSecret(new PBEKeySpec(characters, saltOfKey, ITERATIONS, KEY_BITS))
@@ -134,11 +135,13 @@ final class SnapshotStore {
         return new SecretKeySpec(derived, "AES");
     }
 
-    /// @param head begins with the head of the file
+    /// Creates a cipher with the nonce from the file's header.
+    ///
+    /// @param head bytes that begin with the header
     private Cipher cipher(int mode, @Nullable SecretKeySpec key, byte[] head) throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, head, 1 + SALT_BYTES, SALT_BYTES));
-        // So that the file of another namespace is refused.
+        // Authenticate the name too, so that another namespace's file is rejected.
         cipher.updateAAD(name.path().getBytes(StandardCharsets.UTF_8));
         return cipher;
     }

@@ -17,18 +17,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// One request for a lock, until it is granted or given up.
+/// One attempt to acquire a lock, from the request until the lock is granted or the caller gives
+/// up.
 ///
-/// A claim with a hold limit may be granted and expire before its member can report the grant, for
-/// example after a pause or a partition. Then the lock is requested again, with a new claimant.
+/// A claim with a hold limit can be granted and expire before the member reports the grant, for
+/// example after a pause or a partition. This class then requests the lock again under a new
+/// claimant.
 ///
-/// No unused claim may remain at the cluster. A claim is cancelled when its result is no longer
-/// wanted. A claim that was sent to a second member is cancelled after it ends, because the first
-/// member may still forward it.
+/// No unused claim may remain in the cluster, so a claim is cancelled when its result is no longer
+/// wanted. A claim that was resent to a second member is also cancelled after it ends, because the
+/// first member may still forward its copy.
 public final class Acquisition {
     private static final long FIRST_REQUEST = 1;
 
-    /// The cluster's reason for a claim that neither waits nor holds any more.
+    /// The error reason with which the cluster reports that a claim is no longer waiting or held.
     private static final String CANCELLED = "CANCELLED";
 
     private final Rpc rpc;
@@ -45,7 +47,9 @@ public final class Acquisition {
         this.current = new Request();
     }
 
-    /// @param atMost how long to wait in line; zero for not at all
+    /// Sends the request for the lock.
+    ///
+    /// @param atMost how long to wait in the queue; zero to not wait
     Answer<Optional<Grant>> start(Duration atMost) {
         current.ask(atMost);
         return new Answer<>(result, rpc.callbacks(), this::withdraw);

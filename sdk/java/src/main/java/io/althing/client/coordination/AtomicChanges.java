@@ -16,8 +16,8 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Changes of keys, messages, and the release of a lock that take effect together, in one revision, or
-/// not at all. Not thread-safe.
+/// Collects changes of keys, messages and the release of a lock, and commits them atomically in one
+/// revision. Not thread-safe.
 ///
 /// ```java
 /// althing.changes()
@@ -72,32 +72,35 @@ public final class AtomicChanges {
         return this;
     }
 
-    /// Sends a message that is delivered at a time, at most a year ahead.
+    /// Adds a message that is delivered at the given time, which may be at most a year ahead.
     public AtomicChanges publishAt(String topic, Instant time, NewMessage message) {
         request.addMessages(
                 topics.request(topic, List.of(message)).toBuilder().setDeliverAtMillis(time.toEpochMilli()));
         return this;
     }
 
-    /// Releases a lock that this program has for itself alone. If it was lost, nothing takes effect.
+    /// Adds the release of a lock. If the lock has been lost, the commit fails and changes nothing.
+    ///
+    /// @throws IllegalArgumentException unless the grant holds exactly one exclusive lock
     public AtomicChanges release(Grant grant) {
         request.setLock(grant.releaseInCommit());
         released = grant;
         return this;
     }
 
-    /// Lets the changes take effect only while this is the current incarnation of its actor. Otherwise
-    /// [#commit] fails with [io.althing.client.error.StaleTokenException].
+    /// Makes the commit conditional on `incarnation` still being the current incarnation of its
+    /// actor. Otherwise [#commit] fails with [io.althing.client.error.StaleTokenException].
     public AtomicChanges fencedBy(Incarnation incarnation) {
         request.setIncarnation(
                 ActorIncarnation.newBuilder().setActor(incarnation.actor()).setIncarnation(incarnation.token()));
         return this;
     }
 
-    /// Completes with the revision.
+    /// Applies all changes atomically, and completes with their revision.
     ///
-    /// Fails with [io.althing.client.error.RefusedException] if a key has changed or the lock is not held,
-    /// and with [io.althing.client.error.UnknownOutcomeException] if a member failed before it responded.
+    /// Fails with [io.althing.client.error.RefusedException] if a key of [#putIfUnchanged] has
+    /// changed or the lock is not held. Fails with
+    /// [io.althing.client.error.UnknownOutcomeException] if a member failed before it responded.
     public Answer<Long> commit() {
         Grant grant = released;
         request.getMessagesList().forEach(each -> topics.flush(each.getTopic()));

@@ -10,10 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// What a client requests to hold, and with which options.
+/// The resources that a client requests, with the options of the request.
 ///
-/// @param holdAtMost released automatically after this time; zero for no limit
-/// @param semaphorePermits size for a semaphore that does not exist yet; 0 if it must exist
+/// @param holdAtMost the time after which the resources are released automatically; zero for no
+///     limit
+/// @param semaphorePermits the size with which to create a missing semaphore; 0 if the semaphore
+///     must exist
 record Claim(
         List<Resource> resources,
         boolean isUnfair,
@@ -64,7 +66,9 @@ record Claim(
         return new Claim(resources, isUnfair, priority, holdAtMost, semaphorePermits, other);
     }
 
-    /// @param waitMillis negative for no limit
+    /// Builds the request for this claim.
+    ///
+    /// @param waitMillis how long to wait in the queue; negative for no limit
     AcquireRequest toWire(Claimant claimant, long request, long waitMillis) {
         return AcquireRequest.newBuilder()
                 .setClaimant(claimant)

@@ -38,8 +38,8 @@ final class ClaimCancellation {
                 .build();
     }
 
-    /// Sends the cancellation twice, because the cluster remembers a limited number of them: the
-    /// second one follows when no member can still forward the claim.
+    /// Sends the cancellation now, and again once no member can still forward the claim. The second
+    /// one is needed because the cluster remembers only a limited number of cancellations.
     void begin() {
         send(false);
     }

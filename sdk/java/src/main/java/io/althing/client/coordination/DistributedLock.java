@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// lock twice waits for itself. [#asLock()] returns a lock that is reentrant per thread. Immutable:
 /// each option returns a new view of the same lock.
 public final class DistributedLock {
-    /// Extra time for the response that the wait has timed out.
+    /// How much longer than the caller's timeout the client waits for the member to report that
+    /// timeout.
     private static final Duration ANSWER_WAIT = Duration.ofMillis(200);
 
     private final Rpc rpc;
@@ -40,35 +41,42 @@ public final class DistributedLock {
         return new DistributedLock(rpc, sessions, session, other);
     }
 
-    /// Holds the lock in this session instead of the client's default session.
+    /// Returns a view that holds the lock in the given session instead of the client's default
+    /// session.
     public DistributedLock in(Session other) {
         return new DistributedLock(rpc, sessions, other, claim);
     }
 
-    /// May be granted ahead of waiting requests while the lock is available.
+    /// Returns a view whose requests may overtake waiting requests whenever the lock is available.
     public DistributedLock unfair() {
         return with(claim.unfair());
     }
 
-    /// Priority among waiting requests: higher ones are served first. 0 by default.
+    /// Returns a view whose requests wait with this priority. Higher priorities are served first,
+    /// and the default is 0.
     public DistributedLock priority(int other) {
         return with(claim.priority(other));
     }
 
-    /// Releases the lock automatically this long after the grant, in whole seconds, whether or not
-    /// its holder still runs. If the limit expires before this client learns of the grant, because
-    /// a member was paused, the request goes to the end of the queue, as long as it has time left.
+    /// Returns a view whose grants are released automatically after `limit`, even if the holder is
+    /// still running. If the limit expires before this client learns of the grant, for example
+    /// because a member was paused, the request rejoins the end of the queue for its remaining wait
+    /// time.
+    ///
+    /// @param limit the hold limit, at least 1 s; it is rounded down to whole seconds
     public DistributedLock holdAtMost(Duration limit) {
         return with(claim.holdAtMost(limit));
     }
 
-    /// Waits until the lock is granted. The wait ends with the session, and with
-    /// [Answer#withdraw()], which also happens when a thread is interrupted in [Answer#await()].
+    /// Requests the lock, and completes when it is granted. The request fails if the session ends.
+    /// [Answer#withdraw()] cancels it, and so does interrupting a thread that waits in
+    /// [Answer#await()].
     public Answer<Grant> acquire() {
         return acquire(Rpc.FOREVER).map(Optional::orElseThrow);
     }
 
-    /// Acquires the lock if it is free and no request is waiting.
+    /// Acquires the lock if it is free and no request is waiting. Otherwise completes with an empty
+    /// result.
     public Answer<Optional<Grant>> tryAcquire() {
         return acquire(Duration.ZERO);
     }
@@ -90,8 +98,8 @@ public final class DistributedLock {
         return isBounded ? within(atMost.plus(ANSWER_WAIT), answer) : answer;
     }
 
-    /// The member reports the timeout. If it does not respond, because it is paused, the client
-    /// cancels the claim itself.
+    /// Adds a client-side timeout. Normally the member reports the timeout, but if the member is
+    /// paused, the client must cancel the claim itself.
     private Answer<Optional<Grant>> within(Duration atMost, Answer<Optional<Grant>> answer) {
         CompletableFuture<Optional<Grant>> result = new CompletableFuture<>();
         ScheduledTask end = rpc.after(atMost.toNanos(), () -> {

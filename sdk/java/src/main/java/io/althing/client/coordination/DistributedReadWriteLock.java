@@ -15,21 +15,20 @@ public final class DistributedReadWriteLock {
         this.shared = Claim.of(ResourceKind.LOCK, name, 1);
     }
 
-    /// The shared lock for readers.
+    /// Returns the shared lock for readers.
     public DistributedLock read() {
         return read;
     }
 
-    /// The exclusive lock for a writer.
+    /// Returns the exclusive lock for a writer.
     public DistributedLock write() {
         return write;
     }
 
-    /// Turns the lock of a writer into that of a reader; no other writer can acquire it in between.
-    /// This releases `writer`.
+    /// Downgrades a write lock to a read lock, and releases `writer`. No other writer can acquire
+    /// the lock in between.
     ///
-    /// The cluster refuses the opposite direction: two readers that both want to write would wait
-    /// for each other.
+    /// The cluster does not allow upgrades, because two readers that both upgrade would deadlock.
     public Answer<Grant> downgrade(Grant writer) {
         return writer.share(shared);
     }

@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/// A fixed number of permits, shared by all clients. With `permits(n).holdAtMost(…)` they are
-/// released automatically after a time.
+/// A semaphore whose permits are shared by all clients. Use `permits(n).holdAtMost(…)` to have
+/// permits released automatically after a time.
 public final class DistributedSemaphore {
     private final Rpc rpc;
     private final String name;
@@ -23,7 +23,7 @@ public final class DistributedSemaphore {
         this.taking = taking;
     }
 
-    /// Several permits that are acquired together, with the options of a lock.
+    /// Returns a lock that acquires `count` permits together. All options of a lock apply.
     public DistributedLock permits(int count) {
         if (count < 1) {
             throw new IllegalArgumentException("the number of permits must be at least 1, not " + count);

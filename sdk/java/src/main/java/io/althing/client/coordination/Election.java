@@ -23,7 +23,10 @@ public final class Election {
         return campaign(value, 0);
     }
 
-    /// @param priority candidates with a higher one are served first
+    /// Waits until this candidate leads, like [#campaign(Bytes)].
+    ///
+    /// @param priority the candidate's priority; waiting candidates with a higher priority are
+    ///     elected first
     public Answer<Leadership> campaign(Bytes value, int priority) {
         Claim claim = Claim.of(ResourceKind.ELECTION, name, 0).value(value).priority(priority);
         return locks.taking(claim).acquire().map(grant -> new Leadership(grant, name));

@@ -17,7 +17,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /// the client asks the cluster which of its grants are no longer held. If that request fails, the
 /// next heartbeat triggers it again.
 final class ForcedReleaseCheck {
-    /// The cluster's limit for one request. One grant has at most 256 claims.
+    /// The maximum number of claims that the cluster accepts in one request. One grant has at most
+    /// 256 claims.
     private static final int CLAIMS_MAX = 1000;
 
     private static final int GRANT_CLAIMS_MAX = 256;
@@ -38,7 +39,9 @@ final class ForcedReleaseCheck {
         this.session = session;
     }
 
-    /// @param revision of the last forced release in this session
+    /// Starts a check if there has been a new forced release, or if the last check failed.
+    ///
+    /// @param revision the revision of the last forced release in this session
     void onHeartbeat(long revision) {
         lock.lock();
         try {
@@ -90,7 +93,9 @@ final class ForcedReleaseCheck {
         }
     }
 
-    /// @param from index of the first grant to check
+    /// Asks the cluster, in batches, which of the grants are no longer held.
+    ///
+    /// @param from the index of the first grant to check
     private void ask(List<Grant> grants, int from) {
         ReviewClaimsRequest.Builder request = ReviewClaimsRequest.newBuilder().setSession(session.id());
         List<Grant> checked = new ArrayList<>();

@@ -95,23 +95,23 @@ public final class Grant implements AutoCloseable {
         }
     }
 
-    /// The fencing token: greater than those of all earlier holders. For several locks, the token
-    /// of the first.
+    /// Returns the fencing token, which is greater than the tokens of all earlier holders. For
+    /// several locks, returns the token of the first.
     public long token() {
         return tokens.get(0);
     }
 
-    /// The fencing tokens of all held resources, in the order of the request.
+    /// Returns the fencing tokens of all held resources, in the order of the request.
     public List<Long> tokens() {
         return tokens;
     }
 
-    /// The names of all held resources, in the same order.
+    /// Returns the names of all held resources, in the order of the request.
     public List<String> names() {
         return resources.stream().map(Resource::getName).toList();
     }
 
-    /// The time of the grant by this machine's clock, for display.
+    /// Returns the time of the grant by this machine's clock. Use it only for display.
     public Instant since() {
         return since;
     }
@@ -120,15 +120,16 @@ public final class Grant implements AutoCloseable {
         return session;
     }
 
-    /// Returns whether the resource is certainly held: not released, not lost, the session safe,
-    /// and the hold limit not expired. A forced release counts once this client knows of it. The
-    /// hold limit is counted from the grant or up to a quarter of the limit earlier, because the
-    /// client does not know the exact moment of the grant.
+    /// Returns whether the resource is certainly still held: the grant is neither released nor
+    /// lost, its session is safe, and its hold limit has not expired. A forced release is
+    /// considered only once this client knows of it. The client does not know the exact moment of
+    /// the grant, so it may consider the hold limit expired up to a quarter of the limit early.
     public boolean isSafe() {
         return !remaining().isZero();
     }
 
-    /// Returns how long it stays safe without another heartbeat; zero if it is not safe.
+    /// Returns how long the grant stays [safe][#isSafe()] without another heartbeat, or zero if it
+    /// is not safe.
     public Duration remaining() {
         if (state.get() != State.HELD) {
             return Duration.ZERO;
@@ -153,7 +154,7 @@ public final class Grant implements AutoCloseable {
         }
     }
 
-    /// Returns why it was lost, if it was.
+    /// Returns why the grant was lost, or an empty result if it was not lost.
     public Optional<Loss> loss() {
         return Optional.ofNullable(loss.getNow(null));
     }
@@ -184,7 +185,8 @@ public final class Grant implements AutoCloseable {
         }
     }
 
-    /// The cluster reports that at least one of the resources is no longer held.
+    /// Marks the grant as lost after the cluster has reported that one of its resources is no
+    /// longer held.
     void taken(boolean isForced, String by) {
         lose(isForced || endNanos == NEVER ? Loss.forcedOut(by) : Loss.HOLD_EXPIRED);
     }
@@ -194,7 +196,7 @@ public final class Grant implements AutoCloseable {
         return tokens.stream().anyMatch(token -> token < revision);
     }
 
-    /// The claims by which the cluster identifies this grant.
+    /// Returns the claims by which the cluster identifies this grant.
     List<SessionClaim> claims() {
         List<SessionClaim> claims = new ArrayList<>();
         for (int i = 0; i < resources.size(); i++) {
@@ -274,8 +276,8 @@ public final class Grant implements AutoCloseable {
         if (failure instanceof SessionLostException) {
             session.lose();
         } else if (failure instanceof NotHeldException && request.getResourcesCount() > 1 && !request.getRetry()) {
-            // One of them was released by force and this client did not know it yet. The cluster then
-            // releases none, so release the others.
+            // One resource was released by force before this client knew. The cluster rejects the whole request in
+            // that case, so release the other resources.
             releaseHeld(request.getResourcesList());
         } else if (failure != null && !(failure instanceof NotHeldException) && !session.isOver() && !rpc.isClosed()) {
             ReleaseRequest again = request.toBuilder().setRetry(true).build();
@@ -283,7 +285,8 @@ public final class Grant implements AutoCloseable {
         }
     }
 
-    /// Returns a request that releases this lock together with other changes. For the SDK itself.
+    /// Returns the request that releases this lock as part of [AtomicChanges]. Only the SDK should
+    /// call this method.
     public LockRelease releaseInCommit() {
         Resource resource = resources.get(0);
         if (resources.size() != 1 || resource.getKind() != ResourceKind.LOCK || resource.getPermits() != 0) {
@@ -297,7 +300,8 @@ public final class Grant implements AutoCloseable {
                 .build();
     }
 
-    /// Takes note that such a request has succeeded. For the SDK itself.
+    /// Marks the grant as released after the request of [#releaseInCommit()] has succeeded. Only
+    /// the SDK should call this method.
     public void releasedInCommit() {
         if (state.compareAndSet(State.HELD, State.RELEASED)) {
             settle();
@@ -305,7 +309,8 @@ public final class Grant implements AutoCloseable {
         }
     }
 
-    /// Releases it as [#release()] does, and waits a short time for the response.
+    /// Releases the grant like [#release()], waits up to 2 seconds for the response, and ignores
+    /// failures.
     @Override
     public void close() {
         try {

@@ -29,15 +29,14 @@ final class GrantClock {
     private final LookRequest look;
     private final long pauseNanos;
 
-    /// The newest is last. The first is the request itself: no grant can precede it. Guarded by
-    /// itself.
+    /// The latest reads, the newest last. Guarded by its own monitor.
     private final ArrayDeque<Seen> seen = new ArrayDeque<>();
 
     private final long askedNanos;
     private volatile boolean isOver;
     private volatile @Nullable ScheduledTask next;
 
-    /// @param sentNanos later revisions came after this moment
+    /// A read that returned `revision`. All later revisions were created after `sentNanos`.
     private record Seen(long sentNanos, long revision) {}
 
     GrantClock(Rpc rpc, Claim claim, long askedNanos) {

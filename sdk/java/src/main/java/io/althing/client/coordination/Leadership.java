@@ -3,9 +3,9 @@ package io.althing.client.coordination;
 import io.althing.client.kv.Bytes;
 import io.althing.client.rpc.Answer;
 
-/// Leadership in an election, until it is resigned or lost.
+/// The leadership of an election, which lasts until the leader resigns or loses its grant.
 ///
-/// @param grant with its fencing token and its loss listeners
+/// @param grant the grant, which provides the fencing token and notifies listeners of a loss
 public record Leadership(Grant grant, String election) implements AutoCloseable {
     /// Publishes a new value to clients that observe the election.
     public Answer<Long> proclaim(Bytes value) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
     static final Duration AHEAD = Duration.ofSeconds(10);
 
-    /// Number of renewals while one reserved time span passes.
+    /// How many times the reservation is renewed within one reserved time span.
     private static final int PARTS = 3;
 
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
@@ -44,7 +44,9 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
     private volatile boolean isOver;
     private volatile @Nullable ScheduledTask next;
 
-    /// @param clockMillis milliseconds since 1970
+    /// The clock and the length of a reservation.
+    ///
+    /// @param clockMillis returns the time in milliseconds since 1970
     /// @param ahead how far ahead of the clock time is reserved
     record Times(LongSupplier clockMillis, Duration ahead) {
         static final Times USUAL = new Times(System::currentTimeMillis, AHEAD);
@@ -168,7 +170,7 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
             rpc.ask(WorkerNumbersGrpc.getReserveMethod(), request, RetryMode.DEDUPLICATED, answer -> true)
                     .await(CLOSE_WAIT);
         } catch (AlthingException | TimeoutException e) {
-            // It is released with the session.
+            // The number will be released when the session ends.
         }
     }
 }

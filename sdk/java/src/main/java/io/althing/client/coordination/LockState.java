@@ -6,11 +6,11 @@ import java.util.List;
 
 /// The holders and waiters of a lock, a semaphore or an election.
 ///
-/// @param revision of the store at which this was read
-/// @param permits of a semaphore
-/// @param holdersTotal number of holders, including those not listed
-/// @param waitingTotal number of waiters, including those not listed
-/// @param waiting in the order in which they will be served
+/// @param revision the store's revision at which this state was read
+/// @param permits the size of a semaphore
+/// @param holdersTotal the number of holders, including those not listed
+/// @param waitingTotal the number of waiters, including those not listed
+/// @param waiting the waiters, in the order in which they will be served
 public record LockState(
         long revision, int permits, int holdersTotal, int waitingTotal, List<Holder> holders, List<Waiter> waiting) {
     public LockState {
@@ -25,7 +25,7 @@ public record LockState(
     /// @param value published by the leader of an election
     public record Holder(long session, String owner, long token, boolean isAlone, Bytes value) {}
 
-    /// A waiter.
+    /// A request that waits for the resource.
     public record Waiter(long session, String owner, int priority) {}
 
     static LockState of(ResourceState wire) {

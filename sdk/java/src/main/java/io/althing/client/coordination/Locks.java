@@ -11,8 +11,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Locks, semaphores and elections by name. A name has 1 to 1,024 bytes, none of them zero. Each
-/// kind of resource has its own names. Creating one of these objects sends no request.
+/// Creates handles for locks, semaphores and elections. Creating a handle sends no request. A name
+/// has 1 to 1,024 bytes and must not contain a zero byte. Resources of different kinds are
+/// independent, even if they have the same name. Thread-safe.
 public final class Locks {
     private final Rpc rpc;
     private final Sessions sessions;
@@ -26,15 +27,15 @@ public final class Locks {
         return new DistributedLock(rpc, sessions, null, claim);
     }
 
-    /// An exclusive lock.
+    /// Returns the exclusive lock with this name.
     public DistributedLock lock(String name) {
         return taking(Claim.of(ResourceKind.LOCK, name, 0));
     }
 
-    /// Several locks, acquired together or not at all. The order of the names cannot cause a
-    /// deadlock.
+    /// Returns a lock that acquires all the named locks together or none of them. The order of the
+    /// names cannot cause a deadlock.
     ///
-    /// @param names at most 256, without duplicates
+    /// @param names at most 256 names, without duplicates
     public DistributedLock all(Collection<String> names) {
         List<Resource> resources = names.stream()
                 .map(name -> Claim.resource(ResourceKind.LOCK, name, 0))
@@ -46,9 +47,9 @@ public final class Locks {
         return new DistributedReadWriteLock(taking(Claim.of(ResourceKind.LOCK, name, 1)), lock(name), name);
     }
 
-    /// Many locks under one name, selected by the hash of an object.
+    /// Returns a fixed set of locks, in which the hash of an object selects its lock.
     ///
-    /// @param stripes number of locks; it must be the same in all processes
+    /// @param stripes the number of locks, which must be the same in all processes
     public StripedLock striped(String name, int stripes) {
         return new StripedLock(
                 stripes,
@@ -56,10 +57,10 @@ public final class Locks {
                 indexes -> all(indexes.stream().map(index -> name + "/" + index).toList()));
     }
 
-    /// A semaphore.
+    /// Returns the semaphore with this name.
     ///
-    /// @param permits size of a new semaphore; an existing one must have the same size. 0 accepts
-    ///     any size, but the semaphore must exist
+    /// @param permits the size with which a missing semaphore is created. An existing semaphore
+    ///     must have the same size. Pass 0 to use an existing semaphore of any size.
     public DistributedSemaphore semaphore(String name, int permits) {
         if (permits < 0) {
             throw new IllegalArgumentException("the number of permits must not be negative: " + permits);
@@ -67,9 +68,9 @@ public final class Locks {
         return new DistributedSemaphore(rpc, name, count -> taking(DistributedSemaphore.claim(name, count, permits)));
     }
 
-    /// A barrier at which a fixed number of parties start together and finish together.
+    /// Returns a barrier at which a fixed number of parties start together and finish together.
     ///
-    /// @param parties number of parties; it must be the same for all
+    /// @param parties the number of parties, which must be the same in all processes
     public DistributedDoubleBarrier doubleBarrier(String name, int parties) {
         if (parties < 1) {
             throw new IllegalArgumentException("a barrier needs at least 1 party, not " + parties);

@@ -1,14 +1,14 @@
 package io.althing.client.coordination;
 
-/// Why a resource is no longer held, other than by a release of this client.
+/// Describes why a client has lost a resource that it did not release itself.
 ///
-/// @param by name of the user that released it by force; empty if unknown, and while authentication
-///     is disabled
+/// @param by the user who released the resource by force; empty if unknown or if authentication is
+///     disabled
 public record Loss(Reason reason, String by) {
     static final Loss SESSION_LOST = new Loss(Reason.SESSION_LOST, "");
     static final Loss HOLD_EXPIRED = new Loss(Reason.HOLD_EXPIRED, "");
 
-    /// The reasons.
+    /// The ways in which a resource can be lost.
     public enum Reason {
         /// No heartbeat succeeded in time, or the cluster ended the session.
         SESSION_LOST,

@@ -9,8 +9,8 @@ import io.althing.client.rate.RateLimiter;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.Rpc;
 
-/// Shared counters by name, and tools built on them. Everything with the same name uses the same
-/// counter, so use different names for different purposes.
+/// Creates shared counters, and tools that are built on counters. Objects with the same name share
+/// one counter, so use a different name for each purpose.
 public final class Numbers {
     private final Rpc rpc;
     private final Sessions sessions;
@@ -20,24 +20,25 @@ public final class Numbers {
         this.sessions = sessions;
     }
 
-    /// A counter with add, set, and compare-and-set. With [DistributedNumber#increment()] alone it
-    /// is a strict sequence: each number once, in the order of the log, without gaps.
+    /// Returns a counter that supports add, set and compare-and-set. If clients call only
+    /// [DistributedNumber#increment()], the counter is a strict sequence: it yields each number
+    /// once, in order and without gaps.
     public DistributedNumber number(String name) {
         return new DistributedNumber(rpc, name);
     }
 
-    /// A latch that opens when it is counted down to zero.
+    /// Returns a latch that opens when it is counted down to zero.
     public DistributedLatch latch(String name) {
         return new DistributedLatch(number(name));
     }
 
-    /// A barrier that blocks clients until it is lifted.
+    /// Returns a barrier that blocks clients until it is lifted.
     public DistributedBarrier barrier(String name) {
         return new DistributedBarrier(number(name));
     }
 
-    /// Segments of ids, from 1 on, for [io.althing.client.id.SegmentIds]: one request per segment.
-    /// No number is assigned twice.
+    /// Returns a source of id ranges for [io.althing.client.id.SegmentIds]. Ids start at 1, and no
+    /// id is assigned twice. Each range costs one request.
     public SegmentSource segments(String name) {
         DistributedNumber number = number(name);
         return count -> number.add(count)
@@ -45,20 +46,21 @@ public final class Numbers {
                 .future();
     }
 
-    /// A rate limit that all clients with this name share. They must use the same rate: a different
-    /// one replaces the rate for all. Create one object per process, because each takes permits in
-    /// advance.
+    /// Returns a rate limiter that is shared by all clients that use this name. They must pass the
+    /// same rate, because a different rate replaces the rate for all of them. Create only one
+    /// limiter per process, because each limiter fetches permits in advance.
     public RateLimiter rateLimiter(String name, Rate rate) {
         return RateLimiter.of(rpc, name, rate);
     }
 
-    /// Assigns a worker number that no other worker has, for [io.althing.client.id.Snowflakes].
-    /// Close it to release it; it is also released with the client's default session.
+    /// Leases a worker number that no other worker has, for [io.althing.client.id.Snowflakes]. The
+    /// number is released when it is closed or when the client's default session ends.
     ///
-    /// Fails with [io.althing.client.error.OverloadedException] if all numbers are assigned.
+    /// Fails with [io.althing.client.error.OverloadedException] if all numbers are in use.
     ///
-    /// @param pool each pool has its own numbers
-    /// @param limit numbers are below this: 1024 for ten bits; at most 65,536
+    /// @param pool the name of the pool within which the number is unique
+    /// @param limit the exclusive upper bound of the number, such as 1024 for ten bits; at most
+    ///     65,536
     public Answer<LeasedWorkerNumber> workerNumber(String pool, int limit) {
         return workerNumber(pool, limit, LeasedWorkerNumber.Times.USUAL);
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the state of a lock or an election until it is closed. If its member fails, it continues
-/// at another.
+/// A subscription to the state of a lock or an election, which lasts until it is closed. If its
+/// member fails, the subscription continues at another member.
 public final class Observation implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Observation.class.getName());
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -68,7 +68,7 @@ public final class Observation implements AutoCloseable {
             failuresInRow = 0;
             rpc.answered(open);
             LockState lockState = LockState.of(message);
-            // Another member may not have applied as much as the previous one.
+            // After a reconnect, the new member may lag behind the previous one, so skip older states.
             boolean isNews = lockState.revision() >= revision;
             revision = Math.max(revision, lockState.revision());
             sequentialExecutor.execute(() -> {

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A distributed lock as a lock of the JDK. Nested calls of a thread are counted here; only the
-/// outermost ones send requests.
+/// Adapts a distributed lock to the JDK's reentrant `Lock`. Nested calls of a thread are counted
+/// locally, and only the outermost calls send requests.
 ///
-/// A thread that has lost the lock does not re-enter it, but requests it again. The new hold lies
-/// on top of the lost one, so that each `lock()` still has its `unlock()`. The `unlock()` of the
-/// lost hold reports the loss.
+/// A thread that has lost the lock does not re-enter it, but requests it again. The new hold is
+/// stacked on the lost hold, so that each `lock()` still has a matching `unlock()`. The `unlock()`
+/// that matches the lost hold reports the loss.
 final class ReentrantLockAdapter extends ThreadOwnedLock {
     private final DistributedLock lock;
     private final Map<Thread, Held> held = new ConcurrentHashMap<>();
@@ -27,7 +27,9 @@ final class ReentrantLockAdapter extends ThreadOwnedLock {
         private final @Nullable Held lost;
         private int count = 1;
 
-        /// @param lost an earlier, lost hold of this thread that is not unlocked yet
+        /// Records a new hold.
+        ///
+        /// @param lost an earlier hold of this thread that was lost but is not unlocked yet
         Held(Grant grant, @Nullable Held lost) {
             this.grant = grant;
             this.lost = lost;
@@ -49,6 +51,8 @@ final class ReentrantLockAdapter extends ThreadOwnedLock {
         held.compute(Thread.currentThread(), (thread, lost) -> new Held(grant, lost));
     }
 
+    /// Undoes one `lock()` of the calling thread. The outermost call releases the distributed lock.
+    ///
     /// @throws IllegalMonitorStateException if this thread does not hold the lock, or has lost it
     @Override
     public void unlock() {

@@ -15,12 +15,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A session, in which locks are held. One heartbeat keeps it and everything in it alive. It
-/// survives failures of members and changes of the leader. It ends when it is closed, or when no
-/// heartbeat succeeds for its TTL; then everything in it is lost.
+/// A client's session with the cluster, which owns locks and other resources. The client sends
+/// three heartbeats per TTL (time to live), and these keep the session and all its resources alive.
+/// Their responses also report forced releases.
 ///
-/// [#isSafe()] works as for a [Lease]: it counts from the moment when the last successful heartbeat
-/// was sent. There are three heartbeats per TTL. Their responses also report forced releases.
+/// A session survives member failures and leader changes. It ends when it is closed, or when no
+/// heartbeat succeeds for a whole TTL; all its resources are then lost. As for a [Lease],
+/// [#isSafe()] counts from the moment when the last successful heartbeat was sent. Thread-safe.
 public final class Session implements AutoCloseable {
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
 
@@ -32,7 +33,7 @@ public final class Session implements AutoCloseable {
 
     private final Set<Grant> held = ConcurrentHashMap.newKeySet();
 
-    /// Everything that is held in any session of the client.
+    /// The grants of all sessions of this client.
     private final Set<Grant> heldInAll;
 
     private final ForcedReleaseCheck forcedReleaseCheck;
@@ -78,8 +79,10 @@ public final class Session implements AutoCloseable {
         return isOver.get();
     }
 
-    /// Calls a listener once when the session is lost, or at once if it is already. Closing the
-    /// session is no loss. Returns a task that removes the listener.
+    /// Registers a listener that is called once when the session is lost, or immediately if it is
+    /// already over. Closing the session does not call registered listeners.
+    ///
+    /// @return an action that unregisters the listener
     public Runnable onLoss(Runnable listener) {
         lossListeners.add(listener);
         if (isOver.get() && lossListeners.remove(listener)) {
@@ -88,7 +91,7 @@ public final class Session implements AutoCloseable {
         return () -> lossListeners.remove(listener);
     }
 
-    /// A request was refused because the cluster has ended the session.
+    /// Marks the session and all its grants as lost, and notifies the listeners.
     void lose() {
         lease.abandon();
         if (isOver.compareAndSet(false, true)) {
@@ -136,7 +139,8 @@ public final class Session implements AutoCloseable {
         return rpc.ask(SessionsGrpc.getCloseMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
     }
 
-    /// Ends it as [#end()] does, and waits a short time for the response. Without one it expires.
+    /// Ends the session like [#end()], and waits up to 2 seconds for the response. If the request
+    /// fails, the session expires after its TTL.
     @Override
     public void close() {
         if (isOver.get()) {
@@ -145,7 +149,7 @@ public final class Session implements AutoCloseable {
         try {
             end().await(CLOSE_WAIT);
         } catch (AlthingException | TimeoutException e) {
-            // It expires at the cluster.
+            // The session will expire in the cluster.
         }
     }
 }

@@ -2,13 +2,13 @@ package io.althing.client.coordination;
 
 import java.time.Duration;
 
-/// Options of a session.
+/// The options of a session.
 ///
-/// @param ttl the session ends after this time without a heartbeat, in whole seconds; the server
-///     raises it to a minimum that outlasts an election
-/// @param lockDelay how long its locks stay unavailable after it expires, so that requests which
-///     its client has already sent can finish
-/// @param label shown to operators; at most 256 characters
+/// @param ttl the time without a heartbeat after which the session expires, in whole seconds and at
+///     least 1 s. The server raises a value that is too short to survive a leader election.
+/// @param lockDelay how long the session's locks stay unavailable after it expires, so that
+///     requests which its client has already sent can finish
+/// @param label a description that operators see; at most 256 characters
 public record SessionOptions(Duration ttl, Duration lockDelay, String label) {
     public SessionOptions {
         if (ttl.toSeconds() < 1) {
@@ -19,7 +19,7 @@ public record SessionOptions(Duration ttl, Duration lockDelay, String label) {
         }
     }
 
-    /// A TTL of 15 s, no lock-delay, and this process's id as the label.
+    /// Returns options with a TTL of 15 s, no lock-delay, and this process's id as the label.
     public static SessionOptions defaults() {
         return new SessionOptions(
                 Duration.ofSeconds(15),

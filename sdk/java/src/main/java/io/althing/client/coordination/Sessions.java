@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Opens sessions. The client's default session is used wherever no other is named. It is opened
-/// when first needed, and again after it was lost.
+/// Opens sessions. Locks use the client's default session unless the caller specifies another. The
+/// default session is opened when it is first needed, and reopened on the next use after it was
+/// lost. Thread-safe.
 public final class Sessions {
     private final Rpc rpc;
     private final Leases leases;
@@ -26,7 +27,7 @@ public final class Sessions {
 
     private @Nullable Answer<Session> own;
 
-    /// Everything that is held in any session of this client.
+    /// The grants of all sessions of this client.
     private final Set<Grant> grants = ConcurrentHashMap.newKeySet();
 
     public Sessions(Rpc rpc, Leases leases, SessionOptions options) {
@@ -54,7 +55,7 @@ public final class Sessions {
                         grants));
     }
 
-    /// Returns the client's default session.
+    /// Returns the client's default session, and opens it first if necessary.
     public Answer<Session> own() {
         lock.lock();
         try {

@@ -4,12 +4,13 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.function.IntFunction;
 
-/// A fixed number of locks for any number of objects: the hash code of an object selects its lock.
-/// Objects with the same lock wait for each other, which costs only time; with n concurrent holders
-/// about n * n / (2 * stripes) pairs do.
+/// Maps any number of objects to a fixed number of locks, called stripes, by their hash codes.
+/// Objects that share a stripe wait for each other, which is safe but costs time. With n concurrent
+/// holders, about n * n / (2 * stripes) pairs collide: for example, 5 pairs with 100 holders and
+/// 1,000 stripes.
 ///
-/// Hash codes must be equal in all processes. Those of strings, numbers and UUIDs are; those of
-/// enums and plain objects are not. All processes must use the same number of stripes.
+/// An object must have the same hash code in all processes. This is true for strings, numbers and
+/// UUIDs, but not for enums or plain objects. All processes must use the same number of stripes.
 public final class StripedLock {
     private final int stripes;
     private final IntFunction<DistributedLock> stripe;
@@ -27,14 +28,15 @@ public final class StripedLock {
         this.several = several;
     }
 
-    /// The lock of one object.
+    /// Returns the lock that guards this object.
     public DistributedLock of(Object thing) {
         return stripe.apply(index(thing));
     }
 
-    /// The locks of several objects, acquired together or not at all, without deadlocks.
+    /// Returns a lock that guards all these objects. It acquires their stripes together or not at
+    /// all, so it cannot deadlock.
     ///
-    /// @param things must map to at most 256 different stripes
+    /// @param things the objects, which must map to at most 256 different stripes
     public DistributedLock ofAll(Collection<?> things) {
         return several.apply(
                 things.stream().map(this::index).distinct().sorted().toList());

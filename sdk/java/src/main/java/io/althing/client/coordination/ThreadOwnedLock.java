@@ -16,7 +16,8 @@ public abstract class ThreadOwnedLock implements Lock {
         this.lock = lock;
     }
 
-    /// Counts another entry if the calling thread holds the lock; otherwise returns false.
+    /// If the calling thread already holds the lock, increments its hold count and returns true.
+    /// Otherwise returns false.
     protected abstract boolean reenter();
 
     /// Stores a new grant for the calling thread.
@@ -89,7 +90,7 @@ public abstract class ThreadOwnedLock implements Lock {
     }
 
     private static InterruptedException interrupted(CallInterruptedException e) {
-        // The exception replaces the interrupt flag.
+        // Clear the interrupt flag, because the exception now reports the interrupt.
         Thread.interrupted();
         InterruptedException interrupted = new InterruptedException(e.getMessage());
         interrupted.initCause(e);

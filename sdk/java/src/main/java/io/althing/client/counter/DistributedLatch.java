@@ -12,7 +12,8 @@ public final class DistributedLatch {
         this.number = number;
     }
 
-    /// Sets the count if it is zero. Completes with false if the latch is in use.
+    /// Sets the count if it is currently zero. Completes with false, and changes nothing, if the
+    /// latch is still counting down.
     public Answer<Boolean> arm(long count) {
         if (count < 1) {
             throw new IllegalArgumentException("the count of a latch must be at least 1, not " + count);

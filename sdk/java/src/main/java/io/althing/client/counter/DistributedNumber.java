@@ -13,13 +13,16 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.function.Function;
 
-/// A shared 64-bit counter, initially 0. All clients see its changes in the same order, and each
-/// change is applied exactly once: a change whose response was lost is repeated with the same id,
-/// and the cluster recognises it as long as fewer than 64 others came after it.
+/// A 64-bit counter that all clients share. Its initial value is 0, and all clients see its changes
+/// in the same order. Thread-safe.
+///
+/// Each change is applied exactly once. If a response is lost, the client retries the change with
+/// the same request id. The cluster recognises the retry as long as fewer than 64 other changes
+/// have followed the original.
 ///
 /// A change whose result does not fit into 64 bits fails with [InvalidRequestException].
 public final class DistributedNumber {
-    /// Request ids must differ between processes.
+    /// Generates request ids, which must differ between processes.
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Rpc rpc;
@@ -30,6 +33,7 @@ public final class DistributedNumber {
         this.name = name;
     }
 
+    /// Reads the current value.
     public Answer<Long> get() {
         GetCounterRequest request = GetCounterRequest.newBuilder().setName(name).build();
         return rpc.ask(CountersGrpc.getGetMethod(), request, RetryMode.READ, answer -> answer.getNumber());

@@ -37,11 +37,12 @@ public final class InstanceOptions {
         this.id = host + ":" + port;
     }
 
-    /// An instance that is UP, has the id `host:port`, weight 1, and a TTL of 10 s.
+    /// Returns the options for an instance with the state UP, the id `host:port`, weight 1 and a
+    /// TTL of 10 s.
     ///
-    /// @param service name of the service; not empty
-    /// @param host the IP address or host name at which others reach it
-    /// @param port 0 for none
+    /// @param service the name of the service; not empty
+    /// @param host the IP address or host name at which callers reach the instance
+    /// @param port the instance's port; 0 if it has none
     public static InstanceOptions of(String service, String host, int port) {
         if (service.isEmpty() || host.isEmpty()) {
             throw new IllegalArgumentException("an instance needs the name of its service and a host");
@@ -63,19 +64,20 @@ public final class InstanceOptions {
         return copy;
     }
 
-    /// Another id than `host:port`. A later registration with the same id replaces this one, so a
-    /// program that restarts should keep it.
+    /// Sets the instance's id, which is `host:port` by default. A later registration with the same
+    /// id replaces this one, so an application should keep its id across restarts.
     public InstanceOptions id(String other) {
         return with(copy -> copy.id = other);
     }
 
-    /// The registered node that the instance runs on, such as that of an agent. Its health checks
-    /// count for the instance, too. By default the instance is on a node that its service shares.
+    /// Sets the registered node on which the instance runs, such as an agent's node. The node's
+    /// health checks then also apply to the instance. By default, the instances of a service share
+    /// one node.
     public InstanceOptions node(String other) {
         return with(copy -> copy.node = other);
     }
 
-    /// Its share of the calls, compared with other instances: 0 to 65,535.
+    /// Sets the weight, 0 to 65,535. An instance receives calls in proportion to its weight.
     public InstanceOptions weight(int other) {
         if (other < 0 || other > WEIGHT_MAX) {
             throw new IllegalArgumentException("a weight is from 0 to " + WEIGHT_MAX + ", not " + other);
@@ -83,8 +85,8 @@ public final class InstanceOptions {
         return with(copy -> copy.weight = other);
     }
 
-    /// How long after the last heartbeat the instance is removed, in whole seconds. The server
-    /// raises it to a minimum that outlasts an election.
+    /// Sets how long after its last heartbeat the instance is removed, in whole seconds. The server
+    /// raises a value that is too short to survive a leader election.
     public InstanceOptions ttl(Duration other) {
         if (other.toSeconds() < 1) {
             throw new IllegalArgumentException("the TTL of an instance must be at least 1 s, not " + other);
@@ -92,13 +94,14 @@ public final class InstanceOptions {
         return with(copy -> copy.ttl = other);
     }
 
-    /// The first state. A program that is not ready yet registers as STARTING, and calls
-    /// [Registration#setState] later.
+    /// Sets the initial state. An application that is not ready yet registers as STARTING, and
+    /// calls [Registration#setState] later.
     public InstanceOptions state(ServiceInstance.State other) {
         return with(copy -> copy.state = other);
     }
 
-    /// Clients prefer instances in their own zone; see [SubscriptionOptions#zone].
+    /// Sets the instance's zone. Subscribers can prefer instances in their own zone; see
+    /// [SubscriptionOptions#zone].
     public InstanceOptions zone(String zone) {
         return label(ServiceInstance.ZONE, zone);
     }
@@ -120,8 +123,8 @@ public final class InstanceOptions {
         return with(copy -> copy.tags = List.copyOf(other));
     }
 
-    /// Adds a health check that the cluster runs. A failed one takes the instance out of use until
-    /// it passes again.
+    /// Adds a health check that the cluster runs. While the check fails, subscribers do not pick
+    /// the instance.
     public InstanceOptions check(HealthCheck check) {
         return with(copy -> {
             List<HealthCheck> all = new ArrayList<>(checks);

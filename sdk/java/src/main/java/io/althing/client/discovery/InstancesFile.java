@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The last known instances of a service on disk. The time of the file is when they were last
-/// confirmed. A failure is logged and has no other effect.
+/// Stores the last known instances of a service on disk. The file's modification time records when
+/// the cluster last confirmed them. Failures are only logged.
 final class InstancesFile {
     private static final System.Logger LOG = System.getLogger(InstancesFile.class.getName());
 
@@ -22,7 +22,9 @@ final class InstancesFile {
     private long savedRevision;
     private boolean isClosed;
 
-    /// @param age time since the instances were last confirmed
+    /// The instances read from the file.
+    ///
+    /// @param age the time since the cluster last confirmed them
     record Saved(SubscribeResponse instances, Duration age) {}
 
     InstancesFile(Path folder, String service) {

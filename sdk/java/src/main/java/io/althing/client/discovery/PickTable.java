@@ -7,19 +7,21 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// The instances of a service with the chance of each to be picked. Immutable.
+/// Picks an instance of a service at random, according to weight, zone and warm-up. Immutable.
 final class PickTable {
-    /// What a new instance gets at once.
+    /// The fraction of its weight with which a new instance starts its warm-up.
     private static final double FIRST_SHARE = 0.1;
 
     private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /// @param sinceNanos when it became available, by [System#nanoTime()]
+    /// An instance that can be picked.
+    ///
+    /// @param sinceNanos when the instance became available, by [System#nanoTime()]
     record Candidate(ServiceInstance instance, long sinceNanos) {}
 
     private final List<ServiceInstance> instances;
 
-    /// The sum of the chances up to each instance.
+    /// The cumulative weights: element i is the sum of the weights of instances 0 to i.
     private final double[] sums;
 
     private final long createdNanos;
@@ -58,9 +60,10 @@ final class PickTable {
         return new PickTable(instances, weights, nowNanos, isWarmingUp);
     }
 
-    /// Assumes that each zone has the same number of callers. A zone with less than its share of
-    /// the weight passes the difference on to zones with more, so that all instances get as many
-    /// calls as their weight says.
+    /// Adjusts the weights to keep calls in the caller's own zone, assuming that all zones have
+    /// equally many callers. If the own zone has less than an equal share of the total weight, its
+    /// excess calls go to the zones that have more. Overall, each instance then still receives
+    /// calls in proportion to its weight.
     private static void preferZone(List<ServiceInstance> instances, double[] weights, String own) {
         Map<String, Double> zones = new HashMap<>();
         zones.put(own, 0.0);
@@ -85,7 +88,8 @@ final class PickTable {
         return instances;
     }
 
-    /// Whether the chances have changed since, because an instance is warming up.
+    /// Returns whether the table must be rebuilt, because the weight of a warming instance has
+    /// grown.
     boolean isOutdated(long nowNanos) {
         return isWarmingUp && nowNanos - createdNanos > REFRESH_NANOS;
     }
@@ -96,7 +100,7 @@ final class PickTable {
         double at = ThreadLocalRandom.current().nextDouble() * sums[last];
         int found = Arrays.binarySearch(sums, at);
         int index = found < 0 ? -found - 1 : found;
-        // The sum does not grow at instances that get no calls.
+        // Skip instances with weight 0, at which the cumulative sum does not grow.
         while (index < last && sums[index] <= at) {
             index++;
         }

@@ -26,18 +26,20 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// An instance that this program has registered. Heartbeats keep it registered. If they fail for
-/// its TTL, the cluster removes it, and the client registers it again as soon as it can, with the
-/// same id, state and health.
+/// A service instance that this application has registered. Heartbeats keep it registered. If they
+/// fail for a whole TTL, the cluster removes the instance, and the client registers it again as
+/// soon as it can, with the same id, state and health. Thread-safe.
 ///
-/// To stop without a failed call: [#drain], finish the running calls, [#close].
+/// To shut down without failing any calls, call [#drain], finish the running calls, and then call
+/// [#close].
 public final class Registration implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Registration.class.getName());
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int DOUBLINGS_MAX = 5;
 
-    /// For calls whose instance was chosen just before the subscriber confirmed the drain.
+    /// The grace period after a drain, for calls that picked this instance just before their
+    /// subscriber confirmed the drain.
     private static final long CHOSEN_CALLS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Rpc rpc;
@@ -67,7 +69,7 @@ public final class Registration implements AutoCloseable {
         this.state = options.state();
     }
 
-    /// Registers it with a new lease.
+    /// Registers the instance with a new lease.
     void begin() {
         if (isClosed() || rpc.isClosed()) {
             return;
@@ -82,7 +84,7 @@ public final class Registration implements AutoCloseable {
     }
 
     private void register(Lease granted) {
-        // Already now: a busy cluster can need longer than the TTL for the registration.
+        // Start renewing now, because on a busy cluster the registration can take longer than the TTL.
         granted.keepAlive(why -> lost(granted));
         ServiceInstance.State registered = state();
         isUnderWay = true;
@@ -102,7 +104,7 @@ public final class Registration implements AutoCloseable {
                         repeatChanges(registered);
                         started.complete(this);
                         if (!granted.isSafe()) {
-                            // It ended before the response, when lost() did not know it yet.
+                            // The lease expired before the response arrived, when lost() still ignored it.
                             lost(granted);
                         }
                     } else {
@@ -111,8 +113,9 @@ public final class Registration implements AutoCloseable {
                 });
     }
 
-    /// If the registration may have taken effect, its lease is left to expire: a revocation would end
-    /// the drain of an operator.
+    /// Gives up the lease of a failed registration. If the registration may have succeeded after
+    /// all, the lease is left to expire, because revoking it would cancel a drain that an operator
+    /// has started.
     private void release(Lease granted, @Nullable AlthingException failure) {
         if (failure instanceof UnknownOutcomeException && !isClosed()) {
             granted.abandon();
@@ -134,7 +137,8 @@ public final class Registration implements AutoCloseable {
         }
     }
 
-    /// The new registration lacks what has changed while it was under way, and the reported health.
+    /// Resends what a new registration lacks: a state that changed while the request was in flight,
+    /// and the last reported health.
     private void repeatChanges(ServiceInstance.State registered) {
         ServiceInstance.State wanted = state();
         if (wanted != registered) {
@@ -193,7 +197,8 @@ public final class Registration implements AutoCloseable {
         return held != null && held.isSafe();
     }
 
-    /// Returns whether callers may know the instance: it is registered, or only the response is missing.
+    /// Returns whether callers may know the instance, because it is registered or a request to
+    /// register it is in flight.
     public boolean mayBeRegistered() {
         return isUnderWay || isRegistered();
     }
@@ -206,7 +211,7 @@ public final class Registration implements AutoCloseable {
         return options.id();
     }
 
-    /// Returns the state as last set here.
+    /// Returns the state that this application last set.
     public ServiceInstance.State state() {
         lock.lock();
         try {
@@ -216,9 +221,9 @@ public final class Registration implements AutoCloseable {
         }
     }
 
-    /// Tells clients whether to call this instance. If the registration is repeated, it keeps the
-    /// state. An instance that an operator has taken out of use stays so: see
-    /// [ServiceAdmin#setState].
+    /// Sets the instance's state, which tells subscribers whether to call it. The state is kept if
+    /// the client registers the instance again. This method cannot override an operator's DRAINING
+    /// or DOWN; see [ServiceAdmin#setState].
     public Answer<Boolean> setState(ServiceInstance.State other) {
         lock.lock();
         try {
@@ -238,9 +243,9 @@ public final class Registration implements AutoCloseable {
         return rpc.ask(ServicesGrpc.getSetStateMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
     }
 
-    /// Reports the health of this instance, as the program sees it. CRITICAL takes it out of use.
+    /// Reports this instance's own view of its health. Subscribers do not pick a CRITICAL instance.
     ///
-    /// @param reason for operators
+    /// @param reason an explanation that operators see
     public Answer<Boolean> report(ServiceInstance.Health health, String reason) {
         ReportHealthRequest request = ReportHealthRequest.newBuilder()
                 .setHealth(ServiceInstance.toWire(health))
@@ -260,12 +265,13 @@ public final class Registration implements AutoCloseable {
         return rpc.ask(ServicesGrpc.getReportHealthMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
     }
 
-    /// Takes the instance out of use: its state becomes DRAINING, and the answer comes when all
-    /// subscribers know it and have had 500 ms for calls that they were about to send. The instance
-    /// stays registered.
+    /// Sets the state to DRAINING, so that subscribers stop calling the instance. Completes 500 ms
+    /// after all subscribers have confirmed the change, which leaves time for calls that they were
+    /// about to send. The instance stays registered.
     ///
-    /// @param atMost maximum waiting time. A member that is down makes the drain last as long
-    /// @return whether all subscribers know it
+    /// @param atMost how long to wait for the confirmations. If a member is down, the drain takes
+    ///     this long.
+    /// @return whether all subscribers have confirmed the change
     public Answer<Boolean> drain(Duration atMost) {
         lock.lock();
         try {
@@ -299,8 +305,8 @@ public final class Registration implements AutoCloseable {
         return new Answer<>(done, rpc.callbacks());
     }
 
-    /// Removes the instance from the registry, and waits a short time for the response. Without one
-    /// it is removed at the end of its TTL.
+    /// Deregisters the instance, and waits up to 2 seconds for the response. If the request fails,
+    /// the instance is removed when its TTL expires.
     @Override
     public void close() {
         Answer<Long> ended = end();
@@ -308,12 +314,13 @@ public final class Registration implements AutoCloseable {
             try {
                 ended.await(CLOSE_WAIT);
             } catch (AlthingException | TimeoutException e) {
-                // It ends with its lease.
+                // The instance will be removed when its lease expires.
             }
         }
     }
 
-    /// Returns null if it is not registered.
+    /// Closes the registration and revokes its lease. Returns the pending revocation, or null if
+    /// there is no lease.
     @Nullable
     Answer<Long> end() {
         Lease held;
@@ -357,7 +364,8 @@ public final class Registration implements AutoCloseable {
         }
     }
 
-    /// Returns the id with the node. Only for an instance that was registered once.
+    /// Returns the instance's id including its node. Call this only after the first successful
+    /// registration.
     private InstanceId registeredId() {
         lock.lock();
         try {

@@ -18,8 +18,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 
-/// The service registry for operators: lists services, and changes any instance. Programs register
-/// themselves and find others with [Services].
+/// Lets operators list services and change any instance. Applications use [Services] to register
+/// themselves and to find others.
 public final class ServiceAdmin {
     private final Rpc rpc;
 
@@ -29,19 +29,20 @@ public final class ServiceAdmin {
 
     /// A service with the number of its instances.
     ///
-    /// @param tags of all its instances
-    /// @param available how many instances clients should call
+    /// @param tags the tags of all its instances
+    /// @param available the number of instances that are available for calls
     public record ServiceSummary(String name, List<String> tags, int instances, int available) {
         public ServiceSummary {
             tags = List.copyOf(tags);
         }
     }
 
-    /// The instances of a service, and why some are not healthy.
+    /// The instances of a service, with their failing health checks.
     ///
-    /// @param overdue those of the instances that have expired. The registry keeps them for a while, and
-    ///     clients call them, because too many have expired at once
-    /// @param age of the copy that this is from; zero for this data centre
+    /// @param overdue the instances that have expired but are kept for a while, because too many
+    ///     expired at once. Clients still call them.
+    /// @param age for another data centre, the age of this cluster's copy of its data; otherwise
+    ///     zero
     public record ServiceReport(
             List<ServiceInstance> instances, List<ServiceInstance> overdue, List<FailingCheck> failing, Duration age) {
         public ServiceReport {
@@ -61,17 +62,18 @@ public final class ServiceAdmin {
 
     /// A health check that does not pass.
     ///
-    /// @param instance the id of its instance; empty for a check of the node
+    /// @param instance the id of the checked instance; empty for a check of the node
     /// @param output what the check reported
-    /// @param notes what its author wrote for those who see it fail; empty for none
+    /// @param notes the advice that the check's author wrote for this failure; empty if there is
+    ///     none
     public record FailingCheck(
             String node, String instance, String title, ServiceInstance.Health health, String output, String notes) {}
 
     /// A machine, container or external host that runs instances.
     ///
-    /// @param instances how many instances of any service it has
-    /// @param health the worst result of its own checks, without those of its instances
-    /// @param failing its own checks that do not pass
+    /// @param instances the number of instances on the node, of all services
+    /// @param health the worst result of the node's own checks, excluding those of its instances
+    /// @param failing the node's own checks that do not pass
     public record RegisteredNode(
             String name,
             String address,
@@ -85,24 +87,26 @@ public final class ServiceAdmin {
         }
     }
 
-    /// The result of a drain.
+    /// The result of draining an instance.
     ///
-    /// @param isConfirmed whether all subscribers know it, so that the instance can stop
-    /// @param missingMembers the members whose subscribers may not know it
+    /// @param isConfirmed whether all subscribers have confirmed the drain, so that the instance
+    ///     can stop
+    /// @param missingMembers the ids of the members whose subscribers may not know of the drain
     public record Drained(boolean isConfirmed, List<Long> missingMembers) {
         public Drained {
             missingMembers = List.copyOf(missingMembers);
         }
     }
 
-    /// Returns the services whose names have this prefix, as far as this client may read them.
+    /// Returns the services that have this name prefix and that the caller may read.
     public Answer<List<ServiceSummary>> services(String prefix) {
         return services(prefix, "");
     }
 
-    /// Returns the services of another data centre, from the copy that this cluster has.
+    /// Returns the services of a data centre. Those of another data centre come from this cluster's
+    /// copy.
     ///
-    /// @param datacenter empty for that of this cluster
+    /// @param datacenter the data centre's name; empty for the local one
     public Answer<List<ServiceSummary>> services(String prefix, String datacenter) {
         return rpc.ask(
                 ServicesGrpc.getListMethod(),
@@ -123,9 +127,10 @@ public final class ServiceAdmin {
         return report(service, "");
     }
 
-    /// As [#report(String)], from the copy of another data centre.
+    /// Returns the instances of a service in a data centre. Those of another data centre come from
+    /// this cluster's copy.
     ///
-    /// @param datacenter empty for that of this cluster
+    /// @param datacenter the data centre's name; empty for the local one
     public Answer<ServiceReport> report(String service, String datacenter) {
         return rpc.ask(
                 ServicesGrpc.getListInstancesMethod(),
@@ -150,10 +155,10 @@ public final class ServiceAdmin {
 
     /// Another data centre whose services this cluster copies.
     ///
-    /// @param hasCopy false if it has never responded
-    /// @param age since the copy was last known to equal its source
-    /// @param roundTrip how long a request to it takes
-    /// @param problem why it cannot be followed now; empty if it can
+    /// @param hasCopy false if the data centre has never responded
+    /// @param age the time since the copy was last known to be up to date
+    /// @param roundTrip how long a request to the data centre takes
+    /// @param problem why the copy cannot be updated now; otherwise empty
     public record Datacenter(
             String name,
             boolean hasCopy,
@@ -163,7 +168,7 @@ public final class ServiceAdmin {
             int instances,
             String problem) {}
 
-    /// The data centre of this cluster, and the others: the nearest first.
+    /// The name of this cluster's data centre, and the other data centres with the nearest first.
     public record Datacenters(String local, List<Datacenter> others) {
         public Datacenters {
             others = List.copyOf(others);
@@ -200,9 +205,10 @@ public final class ServiceAdmin {
                 wire.getNotes());
     }
 
-    /// Returns the registered nodes, as far as this client may read them.
+    /// Returns the registered nodes that the caller may read.
     ///
-    /// @param label only nodes with this label, whatever its value; empty for all
+    /// @param label the name of a label that the nodes must have, with any value; empty for all
+    ///     nodes
     public Answer<List<RegisteredNode>> nodes(String label) {
         return rpc.ask(
                 ServicesGrpc.getListNodesMethod(),
@@ -241,8 +247,9 @@ public final class ServiceAdmin {
                 answer -> true);
     }
 
-    /// Sets the state of an instance. DRAINING and DOWN stay when its program registers again. They
-    /// end with another state, when the instance is deregistered, or an hour after it has expired.
+    /// Sets the state of an instance. The states DRAINING and DOWN persist even if the application
+    /// registers the instance again. They last until another state is set here, until the instance
+    /// is deregistered, or until an hour after it has expired.
     public Answer<Boolean> setState(ServiceInstance instance, ServiceInstance.State state) {
         SetInstanceStateRequest request = SetInstanceStateRequest.newBuilder()
                 .setId(id(instance))
@@ -251,10 +258,11 @@ public final class ServiceAdmin {
         return rpc.ask(ServicesGrpc.getSetStateMethod(), request, RetryMode.DEDUPLICATED, answer -> true);
     }
 
-    /// Takes an instance out of use: its state becomes DRAINING, and the answer comes when all
-    /// subscribers know it. The state lasts as with [#setState].
+    /// Sets an instance's state to DRAINING, and completes when all subscribers have confirmed the
+    /// change. The state persists as described for [#setState].
     ///
-    /// @param atMost maximum waiting time. A member that is down makes the drain last as long
+    /// @param atMost how long to wait for the confirmations. If a member is down, the drain takes
+    ///     this long.
     public Answer<Drained> drain(ServiceInstance instance, Duration atMost) {
         DrainInstanceRequest request = DrainInstanceRequest.newBuilder()
                 .setId(id(instance))

@@ -4,14 +4,14 @@ import io.althing.api.v1.Instance;
 import java.util.List;
 import java.util.Map;
 
-/// One registered copy of a service.
+/// One registered instance of a service.
 ///
-/// @param id unique on its node, whatever the service
-/// @param host IP address or host name
-/// @param port 0 for none
-/// @param weight its share of the calls, compared with other instances, in its present health
-/// @param labels `zone`, `version` and others
-/// @param datacenter empty for that of the cluster that this client uses
+/// @param id the instance's id, which is unique among the instances of all services on its node
+/// @param host the IP address or host name
+/// @param port the port; 0 if the instance has none
+/// @param weight the instance's relative share of the calls, for its current health
+/// @param labels metadata such as `zone` and `version`
+/// @param datacenter the instance's data centre; empty for that of the connected cluster
 public record ServiceInstance(
         String service,
         String node,
@@ -24,23 +24,23 @@ public record ServiceInstance(
         List<String> tags,
         Map<String, String> labels,
         String datacenter) {
-    /// The label with the zone or data hall.
+    /// The name of the label that holds the instance's zone or data hall.
     public static final String ZONE = "zone";
 
-    /// The label with the version of the program.
+    /// The name of the label that holds the application's version.
     public static final String VERSION = "version";
 
-    /// What the owner of an instance, or an operator, says of it.
+    /// The lifecycle state of an instance, which the application or an operator sets.
     public enum State {
         /// Not ready for calls yet.
         STARTING,
         UP,
-        /// It still responds, but stops soon.
+        /// The instance still responds, but will stop soon and should get no new calls.
         DRAINING,
         DOWN
     }
 
-    /// The worst result of its health checks.
+    /// The health of an instance, which is the worst result of its health checks.
     public enum Health {
         PASSING,
         WARNING,

@@ -13,20 +13,21 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Resolves `althing:///orders` to the instances of the service `orders` for channels of gRPC, and
-/// spreads the calls over them:
+/// Lets gRPC channels find services. A target such as `althing:///orders` resolves to the instances
+/// of the service `orders`, and calls go to them round-robin:
 ///
 /// ```java
 /// ServiceNameResolvers.install(althing.services());
 /// ManagedChannel channel = Grpc.newChannelBuilder("althing:///orders", credentials).build();
 /// ```
 ///
-/// A channel knows each change as soon as the cluster has sent it, and keeps the last instances
-/// while the cluster cannot be reached. Weights and zones do not count.
+/// A channel is updated as soon as the cluster sends a change, and keeps the last instances while
+/// the cluster cannot be reached. Weights and zones are ignored.
 public final class ServiceNameResolvers extends NameResolverProvider implements AutoCloseable {
     private static final String SCHEME = "althing";
 
-    /// Less than that of DNS, which remains the default for targets without a scheme.
+    /// This priority is lower than that of the DNS resolver, so DNS stays the default for targets
+    /// without a scheme.
     private static final int PRIORITY = 4;
 
     private static final Map<String, ?> ROUND_ROBIN =
@@ -46,7 +47,7 @@ public final class ServiceNameResolvers extends NameResolverProvider implements 
         return resolvers;
     }
 
-    /// Channels that exist keep working.
+    /// Unregisters the resolver. Existing channels keep working.
     @Override
     public void close() {
         NameResolverRegistry.getDefaultRegistry().deregister(this);
@@ -99,7 +100,7 @@ public final class ServiceNameResolvers extends NameResolverProvider implements 
             ServiceView opened = services.subscribe(service);
             view = opened;
             opened.onChange(instances -> {
-                // Before the first list, only a snapshot has instances.
+                // Until the cluster responds, an empty list only means that no snapshot was found.
                 if (!instances.isEmpty() || opened.started().isDone()) {
                     resolved(instances, listener);
                 }

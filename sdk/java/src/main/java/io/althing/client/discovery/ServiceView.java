@@ -28,13 +28,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The instances of one service, kept up to date by the cluster. Reading it costs no request.
+/// A local list of one service's instances, which the cluster keeps up to date. Reading it sends no
+/// request.
 ///
-/// **It never becomes empty.** While the cluster cannot be reached, and when all instances
-/// disappear at once, the last available ones stay. [#age()] tells how old they are.
+/// **Once the list has instances, it never becomes empty.** If the cluster cannot be reached, or if
+/// all instances disappear at once, the view keeps the last available instances. [#age()] returns
+/// how old they are.
 ///
-/// With [SubscriptionOptions#datacenters] it has the instances of another data centre while none is
-/// available here.
+/// With [SubscriptionOptions#datacenters], the view falls back to another data centre while no
+/// local instance is available.
 ///
 /// All methods are thread-safe.
 public final class ServiceView implements AutoCloseable {
@@ -57,9 +59,12 @@ public final class ServiceView implements AutoCloseable {
     private final Consumer<ServiceView> onClose;
     private final @Nullable InstancesFile snapshotFile;
 
-    /// @param wire all instances, whatever their state
-    /// @param sinceNanos since when they have been available; others are missing
-    /// @param candidates the instances that are available, or were last
+    /// An immutable snapshot of what the view knows.
+    ///
+    /// @param wire all instances, in any state
+    /// @param sinceNanos for each available instance, the time at which it became available
+    /// @param candidates the available instances or, if there are none, the last ones that were
+    ///     available
     private record Known(
             SubscribeResponse wire, Map<InstanceId, Long> sinceNanos, List<PickTable.Candidate> candidates) {}
 
@@ -78,7 +83,9 @@ public final class ServiceView implements AutoCloseable {
         this(rpc, service, "", options, onClose);
     }
 
-    /// @param datacenter empty for that of the cluster
+    /// Creates a view of one data centre.
+    ///
+    /// @param datacenter the data centre's name; empty for the local one
     private ServiceView(
             Rpc rpc, String service, String datacenter, SubscriptionOptions options, Consumer<ServiceView> onClose) {
         this.datacenter = datacenter;
@@ -114,8 +121,8 @@ public final class ServiceView implements AutoCloseable {
         return this;
     }
 
-    /// Returns this view, or the first other data centre's with an available instance if this one has
-    /// none.
+    /// Returns the view to pick from: this view if it has an available instance, otherwise the
+    /// first fallback view that has one, otherwise this view.
     private ServiceView current() {
         if (!isAvailable) {
             for (ServiceView other : otherDatacenters) {
@@ -131,8 +138,9 @@ public final class ServiceView implements AutoCloseable {
         return service;
     }
 
-    /// Completes when the cluster has sent the instances. Fails if it refuses to, such as with
-    /// [io.althing.client.error.AccessDeniedException]; the client tries again all the same.
+    /// Completes when the cluster has sent the instances for the first time. Fails if the cluster
+    /// rejects the subscription, for example with [io.althing.client.error.AccessDeniedException].
+    /// The client keeps retrying even then.
     public Answer<ServiceView> started() {
         return new Answer<>(started, rpc.callbacks());
     }
@@ -199,7 +207,8 @@ public final class ServiceView implements AutoCloseable {
         }
     }
 
-    /// Returns the instances that [#pick] chooses from: those that are available, or were last.
+    /// Returns the instances that [#pick] chooses from. These are the available instances or, if
+    /// there are none, the last ones that were available.
     public List<ServiceInstance> instances() {
         return current().table.instances();
     }
@@ -212,16 +221,16 @@ public final class ServiceView implements AutoCloseable {
                 .toList();
     }
 
-    /// Returns how long ago [#instances] were last confirmed. While the cluster can be reached, this is
-    /// less than 5 s, unless all instances have disappeared at once. For those of another data centre it
-    /// is less than 20 s while that can be reached, too.
+    /// Returns how long ago the cluster last confirmed the [#instances]. While the cluster is
+    /// reachable, the age is below 5 s, unless all instances have disappeared at once. For
+    /// instances of another reachable data centre, it is below 20 s.
     public Duration age() {
         return Duration.ofNanos(Math.max(0, System.nanoTime() - current().confirmedNanos));
     }
 
-    /// Returns why [#age()] grows: the cluster cannot be reached, or refuses the subscription, such as
-    /// with [io.althing.client.error.AccessDeniedException]. The client keeps trying. Empty while the
-    /// cluster sends changes.
+    /// Returns why the view is not being updated, or an empty result while updates arrive. Either
+    /// the cluster cannot be reached, or it rejects the subscription, for example with
+    /// [io.althing.client.error.AccessDeniedException]. The client keeps retrying.
     public Optional<AlthingException> failure() {
         return Optional.ofNullable(failure);
     }
@@ -231,9 +240,11 @@ public final class ServiceView implements AutoCloseable {
         return known.wire().getRevision();
     }
 
-    /// Calls a listener with [#instances], now and after each change. Calls come one at a time; if
-    /// one takes long, the next has the newest instances. A drained instance stops only after the
-    /// listeners have returned. Returns a task that removes the listener.
+    /// Registers a listener that is called with the current [#instances], and again after each
+    /// change. Calls never overlap; changes during a slow call are combined into the next call. A
+    /// drain is confirmed only after the listeners have returned.
+    ///
+    /// @return an action that unregisters the listener
     public Runnable onChange(Consumer<List<ServiceInstance>> listener) {
         sequentialExecutor.execute(() -> {
             listeners.add(listener);
@@ -242,7 +253,8 @@ public final class ServiceView implements AutoCloseable {
         return () -> sequentialExecutor.execute(() -> listeners.remove(listener));
     }
 
-    /// Ends the subscription. The last instances stay. No snapshot is written after this returns.
+    /// Ends the subscription. The view keeps its last instances. No snapshot is written after this
+    /// method returns.
     @Override
     public void close() {
         stream.close();
@@ -269,7 +281,7 @@ public final class ServiceView implements AutoCloseable {
             ServiceInstance instance = ServiceInstance.of(wire, datacenter);
             if (instance.isAvailable()) {
                 Long before = known.sinceNanos().get(id);
-                // One that was registered earlier may have become available only now.
+                // In an incremental update, the instance may be old but has only just become available.
                 long age = response.getComplete() ? TimeUnit.MILLISECONDS.toNanos(wire.getAgeMillis()) : 0;
                 long sinceNanos = before == null ? nowNanos - age : before;
                 since.put(id, sinceNanos);
@@ -314,8 +326,8 @@ public final class ServiceView implements AutoCloseable {
         }
     }
 
-    /// Saves the instances soon after a change, and once a minute the time at which they are
-    /// current.
+    /// Schedules a save of the instances. Without a change, the file is touched once a minute to
+    /// record that it is still current.
     private void scheduleSave(boolean isChange) {
         boolean isDue = isChange || System.nanoTime() - savedNanos > SAVE_AGAIN_NANOS;
         if (snapshotFile != null && isDue && isSaveDue.compareAndSet(false, true)) {
@@ -348,7 +360,7 @@ public final class ServiceView implements AutoCloseable {
             if (isChange) {
                 apply(response, now);
             }
-            // If all have disappeared, the last ones stay, and get older.
+            // If all instances have disappeared, keep the last ones and let their age grow.
             if (!known.sinceNanos().isEmpty() || known.candidates().isEmpty()) {
                 confirmedNanos = now - TimeUnit.MILLISECONDS.toNanos(response.getStaleMillis());
             }

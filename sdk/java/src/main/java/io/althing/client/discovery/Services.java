@@ -100,7 +100,7 @@ public final class Services implements AutoCloseable {
             try {
                 each.await(CLOSE_WAIT);
             } catch (AlthingException | TimeoutException e) {
-                // It ends with its lease.
+                // The instance will be removed when its lease expires.
             }
         }
     }

@@ -5,16 +5,17 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a [ServiceView] chooses instances.
+/// The options that control how a [ServiceView] picks instances.
 ///
-/// @param zone of this program; empty for no preference. While the instances in the zone have at
-///     least their share of the total weight, they get all calls; if they have less, others get the
-///     difference
-/// @param warmUp the calls to a new instance grow over this time; zero for no difference
-/// @param snapshots folder for a file with the last known instances of each service, so that a
-///     program that starts while the cluster is down finds them; null for none
-/// @param datacenters whose instances are called while none is available in the data centre of this
-///     cluster: the first one that has an available instance. The cluster must follow them
+/// @param zone this application's zone; empty for no preference. If the zone has at least an equal
+///     share of the total weight, all calls stay in it. Otherwise the excess calls go to other
+///     zones.
+/// @param warmUp the time over which a new instance ramps up to its full share of calls; zero for
+///     no warm-up
+/// @param snapshots the folder in which the last known instances are saved, so that the application
+///     can start while the cluster is down; null to save nothing
+/// @param datacenters the fallback data centres. While no local instance is available, the view
+///     uses the first of them that has one. The cluster must be configured to copy their services.
 public record SubscriptionOptions(
         String zone, Duration warmUp, @Nullable Path snapshots, List<String> datacenters) {
     public SubscriptionOptions {
@@ -24,7 +25,8 @@ public record SubscriptionOptions(
         }
     }
 
-    /// No zone, a warm-up of 10 s, no snapshots, no other data centres.
+    /// Returns options with a warm-up of 10 s, and without a zone, snapshots or fallback data
+    /// centres.
     public static SubscriptionOptions defaults() {
         return new SubscriptionOptions("", Duration.ofSeconds(10), null, List.of());
     }
@@ -46,7 +48,8 @@ public record SubscriptionOptions(
         return new SubscriptionOptions(zone, warmUp, snapshots, List.of(names));
     }
 
-    /// How one of the other data centres is subscribed to: it has other zones.
+    /// Returns the options for subscribing to a fallback data centre. They have no zone, because
+    /// its zones differ from the local ones.
     SubscriptionOptions in(String datacenter) {
         return new SubscriptionOptions("", warmUp, snapshots == null ? null : snapshots.resolve(datacenter), List.of());
     }

@@ -2,12 +2,12 @@ package io.althing.client.error;
 
 import org.jspecify.annotations.Nullable;
 
-/// The root of all exceptions of this SDK, except [IllegalArgumentException] and
-/// [IllegalStateException], which report mistakes in the calling code.
+/// The base class of the SDK's exceptions. Mistakes in the calling code are reported as
+/// [IllegalArgumentException] or [IllegalStateException] instead.
 ///
-/// For a write, all but three subtypes mean that it had **no** effect. [UnknownOutcomeException]
-/// and [CallInterruptedException] mean that it may have had one, and the message of
-/// [ClientClosedException] says whether it may.
+/// A write that fails has had **no** effect, with three exceptions. After [UnknownOutcomeException]
+/// or [CallInterruptedException], it may have taken effect. After [ClientClosedException], the
+/// message says whether it may have.
 public abstract sealed class AlthingException extends RuntimeException
         permits UnavailableException,
                 UnknownOutcomeException,

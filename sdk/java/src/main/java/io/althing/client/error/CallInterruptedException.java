@@ -2,8 +2,8 @@ package io.althing.client.error;
 
 import org.jspecify.annotations.Nullable;
 
-/// The waiting thread was interrupted; its interrupt flag is set again. The request continues: a
-/// write may have an effect.
+/// The thread was interrupted while it waited for a response. Its interrupt flag remains set. The
+/// request may still be running, so a write may take effect.
 public final class CallInterruptedException extends AlthingException {
     private static final long serialVersionUID = 1;
 

@@ -1,7 +1,7 @@
 package io.althing.client.error;
 
-/// No id was made, because the clock shows a time that could lead to a duplicate id or that the
-/// layout cannot represent.
+/// An id could not be generated, because the clock shows a time that could cause a duplicate id or
+/// that the id's layout cannot represent.
 public final class ClockException extends AlthingException {
     private static final long serialVersionUID = 1;
 

@@ -2,7 +2,8 @@ package io.althing.client.error;
 
 import org.jspecify.annotations.Nullable;
 
-/// A transaction over keys had a conflict or a deadlock in each attempt. It had no effect.
+/// Every attempt of a transaction over keys ended in a conflict or a deadlock. The transaction had
+/// no effect.
 public final class ConflictException extends AlthingException {
     private static final long serialVersionUID = 1;
 

@@ -2,7 +2,8 @@ package io.althing.client.error;
 
 import org.jspecify.annotations.Nullable;
 
-/// Another client has held the lock since. The protected work was not done.
+/// A fencing token was rejected, because a later holder has taken over since it was issued. The
+/// protected work was not done.
 public final class StaleTokenException extends AlthingException {
     private static final long serialVersionUID = 1;
 

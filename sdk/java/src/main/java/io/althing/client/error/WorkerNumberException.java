@@ -1,6 +1,7 @@
 package io.althing.client.error;
 
-/// No id was made, because the worker number was lost or none is free.
+/// An id could not be generated, because the generator's worker number was lost or no worker number
+/// is free.
 public final class WorkerNumberException extends AlthingException {
     private static final long serialVersionUID = 1;
 

@@ -1,4 +1,5 @@
-/// The exceptions of the SDK. The type says whether a write may have had an effect.
+/// The exceptions of the SDK. The type of an exception tells whether a failed write may have taken
+/// effect; see [AlthingException].
 @NullMarked
 package io.althing.client.error;
 

@@ -2,11 +2,11 @@ package io.althing.client.guard;
 
 import io.althing.client.coordination.Grant;
 
-/// The name of a lock and the fencing token of its holder. Only for exclusive locks: among holders
-/// that share a lock or a semaphore, a smaller token is not stale.
+/// The name of a lock together with its holder's fencing token. Use fences only with exclusive
+/// locks: when holders share a lock or a semaphore, a smaller token can still be valid.
 ///
-/// @param name of the lock; used in messages and stored at the resource
-/// @param token greater than those of all earlier holders
+/// @param name the lock's name, which the protected resource stores and error messages show
+/// @param token the fencing token, which is greater than those of all earlier holders
 public record Fence(String name, long token) {
     public Fence {
         if (name.isEmpty()) {
@@ -14,7 +14,7 @@ public record Fence(String name, long token) {
         }
     }
 
-    /// The fence of a grant; for several locks, of the first.
+    /// Returns the fence of a grant. If the grant holds several locks, the fence is for the first.
     public static Fence of(Grant grant) {
         return new Fence(grant.names().get(0), grant.token());
     }

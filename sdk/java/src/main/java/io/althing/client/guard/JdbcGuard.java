@@ -6,8 +6,9 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
 
-/// Fencing for a relational database: one row per lock with the greatest token seen, checked and
-/// updated in the same transaction as the work. Needs a table:
+/// Checks fencing tokens in a relational database. One row per lock stores the greatest token seen
+/// so far. The row is checked and updated in the same transaction as the protected work. Create
+/// this table first:
 ///
 /// ```sql
 /// CREATE TABLE althing_fences (name VARCHAR(1024) PRIMARY KEY, token BIGINT NOT NULL)
@@ -15,14 +16,14 @@ import java.util.regex.Pattern;
 ///
 /// ```java
 /// connection.setAutoCommit(false);
-/// guard.enter(connection, Fence.of(grant));   // throws if another client has held the lock since
+/// guard.enter(connection, Fence.of(grant));   // throws if a later holder has entered
 /// … the work …
 /// connection.commit();
 /// ```
 ///
-/// Guarantee: if two transactions under one lock both commit, the one with the smaller token
-/// committed first. The row stays locked until the transaction ends, so that a later holder waits,
-/// and a stale one is refused.
+/// If two transactions under the same lock both commit, the one with the smaller token has
+/// committed first. The row stays locked until the transaction ends, so a later holder waits and a
+/// stale holder is rejected.
 public final class JdbcGuard {
     private static final String TABLE = "althing_fences";
     private static final Pattern NAME = Pattern.compile("\\w+(\\.\\w+)?");
@@ -30,13 +31,15 @@ public final class JdbcGuard {
     private final String update;
     private final String insert;
 
-    /// Stores tokens in `althing_fences`.
+    /// Creates a guard that stores tokens in the table `althing_fences`.
     public JdbcGuard() {
         this(TABLE);
     }
 
-    /// @param table with columns `name` and `token`; letters, digits and underscores, optionally
-    ///     with a schema
+    /// Creates a guard that stores tokens in another table.
+    ///
+    /// @param table the name of a table with the columns `name` and `token`, optionally with a
+    ///     schema. It may contain only letters, digits and underscores.
     public JdbcGuard(String table) {
         if (!NAME.matcher(table).matches()) {
             throw new IllegalArgumentException(

@@ -15,13 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Fencing for keys of the cluster: a key per lock holds the greatest token seen, checked and
-/// updated in the same transaction as the work.
+/// Checks fencing tokens for writes to the cluster's keys. One key per lock stores the greatest
+/// token seen so far. That key is checked and updated in the same transaction as the protected
+/// work.
 public final class KvGuard {
     private final Kv kv;
     private final String prefix;
 
-    /// Stores tokens under `fences/`.
+    /// Creates a guard that stores tokens under the prefix `fences/`.
     public KvGuard(Kv kv) {
         this(kv, "fences/");
     }
@@ -50,9 +51,9 @@ public final class KvGuard {
         return kv.commit(transaction).map(committed -> results(committed, work.length, fence));
     }
 
-    /// Reads under the fence. After it, no write that an earlier holder has sent can take effect,
-    /// so the result stays valid for decisions that are written through [#commit]. Stores the token
-    /// as a commit does, which is a write.
+    /// Reads keys and stores the fence's token in one transaction, so this method is also a write.
+    /// Afterwards, no guarded write of an earlier holder can take effect. The result therefore
+    /// stays valid for changes that you make through [#commit].
     ///
     /// Fails with [StaleTokenException] if a greater token was used before.
     public Answer<Result.Found> read(Fence fence, Get get) {

@@ -1,5 +1,6 @@
-/// Checks of fencing tokens. A protected resource must refuse tokens that are smaller than one it
-/// has already seen; otherwise a holder that was paused may still write after the next one.
+/// Helpers that check fencing tokens. Each new holder of a lock receives a greater token. A
+/// protected resource must reject a token that is smaller than one it has already seen. Otherwise a
+/// holder that was paused, and has lost its lock, could still write after the next holder.
 @NullMarked
 package io.althing.client.guard;
 

@@ -2,21 +2,21 @@ package io.althing.client.id;
 
 import java.time.Duration;
 
-/// What a generator does when the clock is behind the time of the last id. No choice leads to
-/// duplicate ids.
+/// The policy for when the clock is behind the time of the last id, for example because it was set
+/// back. No policy can cause duplicate ids.
 public sealed interface Rollback {
     /// Waits until the clock has caught up.
     ///
-    /// @param atMost if the clock is further behind, [io.althing.client.error.ClockException] is
-    ///     thrown
+    /// @param atMost the longest wait. If the clock is further behind, the generator throws
+    ///     [io.althing.client.error.ClockException].
     record Wait(Duration atMost) implements Rollback {}
 
-    /// Continues from the last time without waiting, also when the sequence of a unit of time is
-    /// used up. Ids then carry times in the future.
+    /// Continues from the time of the last id without waiting, even when the sequence numbers of a
+    /// time unit are used up. Ids then contain times in the future.
     ///
-    /// @param atMost largest lead over the clock. Beyond it,
-    ///     [io.althing.client.error.ClockException] is thrown if the clock was set back; otherwise
-    ///     the generator waits.
+    /// @param atMost how far ids may be ahead of the clock. Beyond this lead, the generator waits.
+    ///     If the clock was set back so that the lead would be more than twice this limit, the
+    ///     generator throws [io.althing.client.error.ClockException].
     record Borrow(Duration atMost) implements Rollback {}
 
     /// Throws [io.althing.client.error.ClockException] at once.

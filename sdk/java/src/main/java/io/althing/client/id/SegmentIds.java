@@ -13,19 +13,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Ids from segments of numbers: unique, increasing within a process, with gaps where a process
-/// ends. The next segment is fetched while the current one is used, so callers wait only if the
-/// source is too slow, and a short outage of the source has no effect.
+/// Generates unique ids from ranges of numbers, called segments. Ids increase within a process, and
+/// a process that exits leaves a gap. The next segment is fetched in advance, so callers wait only
+/// if the source is too slow, and a short outage of the source goes unnoticed.
 ///
-/// The size of a segment adapts to the consumption so that it lasts about [#LASTS]; it is between
-/// the initial size and a million. Lock-free while numbers are available.
+/// The segment size adapts so that a segment lasts about [#LASTS]. It stays between the initial
+/// size and one million. Thread-safe, and lock-free while numbers are available.
 public final class SegmentIds {
     /// How long a segment should last.
     public static final Duration LASTS = Duration.ofMinutes(1);
 
     private static final long STEP_MAX = 1_000_000;
 
-    /// The next segment is fetched when this fraction of the current one is used.
+    /// The next segment is fetched when 1/`FETCH_PARTS` of the current segment has been used.
     private static final int FETCH_PARTS = 4;
 
     private final SegmentSource source;
@@ -34,8 +34,10 @@ public final class SegmentIds {
     private final LongSupplier nanos;
     private final AtomicReference<Buffer> current;
 
-    /// @param step size of the first segment, and smallest size
-    /// @param atMost longest wait for the source when no numbers are left
+    /// Creates a generator.
+    ///
+    /// @param step the initial and minimum size of a segment, 1 to 1,000,000
+    /// @param atMost how long [#next()] waits for the source when no numbers are left
     public SegmentIds(SegmentSource source, long step, Duration atMost) {
         this(source, step, atMost, System::nanoTime);
     }

@@ -5,11 +5,11 @@ import java.util.concurrent.CompletableFuture;
 /// Provides ranges of numbers. No number is given out twice.
 @FunctionalInterface
 public interface SegmentSource {
-    /// Takes `count` numbers. The future may fail; then the numbers may be lost, but are never
-    /// given out again.
+    /// Reserves `count` consecutive numbers. If the future fails, the numbers may be lost, but they
+    /// are never handed out twice.
     CompletableFuture<Segment> take(long count);
 
-    /// Numbers from `first` to before `end`.
+    /// The range of numbers from `first`, inclusive, to `end`, exclusive.
     record Segment(long first, long end) {
         public Segment {
             if (first >= end) {

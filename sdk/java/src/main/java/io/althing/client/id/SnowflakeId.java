@@ -2,9 +2,9 @@ package io.althing.client.id;
 
 import java.time.Instant;
 
-/// The parts of a Snowflake id.
+/// The decoded parts of a Snowflake id.
 ///
-/// @param time when it was made, to the precision of the layout
-/// @param worker number of the worker that made it
-/// @param sequence its number within the unit of time, from 0 on
+/// @param time when the id was generated, rounded down to the layout's time unit
+/// @param worker the number of the worker that generated the id
+/// @param sequence the id's number within its time unit, starting at 0
 public record SnowflakeId(long value, Instant time, long worker, long sequence) {}

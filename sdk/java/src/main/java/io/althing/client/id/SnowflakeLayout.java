@@ -29,7 +29,8 @@ public record SnowflakeLayout(int timeBits, int workerBits, int sequenceBits, Du
         }
     }
 
-    /// 41, 10 and 12 bits; milliseconds since the beginning of 2025, in UTC.
+    /// Returns the default layout: 41 bits for the milliseconds since the start of 2025 (UTC), 10
+    /// bits for the worker and 12 bits for the sequence.
     public static SnowflakeLayout defaults() {
         return new SnowflakeLayout(41, 10, 12, Duration.ofMillis(1), EPOCH);
     }
@@ -57,7 +58,9 @@ public record SnowflakeLayout(int timeBits, int workerBits, int sequenceBits, Du
         return units(time.toEpochMilli()) << sequenceBits + workerBits;
     }
 
-    /// @param ticks time and sequence as one number
+    /// Builds an id by inserting the worker number between time and sequence.
+    ///
+    /// @param ticks the time in the high bits and the sequence in the low bits
     long compose(long ticks, long worker) {
         long sequence = ticks & ((1L << sequenceBits) - 1);
         return (ticks >>> sequenceBits << workerBits | worker) << sequenceBits | sequence;

@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/// Makes Snowflake ids. Thread-safe and lock-free: one number holds the time and the sequence of
-/// the last id, and each thread claims ids by increasing it atomically. Ids of one [WorkerNumber]
-/// are unique, whatever the clock does.
+/// Generates Snowflake ids, which are 64-bit numbers that consist of a time, a worker number and a
+/// sequence. Ids generated with one [WorkerNumber] are unique, even if the clock jumps.
 ///
-/// Ids of one generator increase. Ids of different generators are sorted by their clocks.
+/// The ids of one generator increase. Ids of different generators are ordered only as well as their
+/// clocks agree. Thread-safe and lock-free.
 public final class Snowflakes {
     private static final long PARK_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -36,7 +36,8 @@ public final class Snowflakes {
         this.last = new AtomicLong((Math.max(first, 0) << layout.sequenceBits()) - 1);
     }
 
-    /// The default layout; waits if the clock is up to 5 s behind.
+    /// Returns a generator with the default layout. If the clock is set back by up to 5 s, the
+    /// generator waits.
     public static Snowflakes of(WorkerNumber worker) {
         return of(SnowflakeLayout.defaults(), worker, new Rollback.Wait(Duration.ofSeconds(5)));
     }
@@ -45,16 +46,17 @@ public final class Snowflakes {
         return new Snowflakes(layout, worker, rollback, System::currentTimeMillis);
     }
 
-    /// Uses another clock than the system's.
+    /// Returns a generator that uses the given clock instead of the system clock.
     ///
-    /// @param clockMillis milliseconds since 1970
+    /// @param clockMillis returns the time in milliseconds since 1970
     public static Snowflakes of(
             SnowflakeLayout layout, WorkerNumber worker, Rollback rollback, LongSupplier clockMillis) {
         return new Snowflakes(layout, worker, rollback, clockMillis);
     }
 
-    /// Makes an id: positive, and greater than all before it. May wait according to [Rollback], and
-    /// for the next unit of time when the sequence of the current one is used up.
+    /// Generates a positive id that is greater than all earlier ids of this generator. The call
+    /// waits if the current time unit has no sequence numbers left, or if the [Rollback] policy
+    /// requires it.
     ///
     /// @throws ClockException if the clock is too far behind, or beyond the range of the layout
     /// @throws WorkerNumberException if the worker number is not valid for that time
@@ -75,7 +77,7 @@ public final class Snowflakes {
         }
     }
 
-    /// Makes `count` ids.
+    /// Generates `count` ids.
     public long[] next(int count) {
         long[] ids = new long[count];
         for (int i = 0; i < count; i++) {
@@ -101,8 +103,9 @@ public final class Snowflakes {
         }
     }
 
-    /// Returns whether an id may carry a time that the clock has not reached. False also if the
-    /// clock has reached it meanwhile.
+    /// Applies the rollback policy to an id whose time is ahead of the clock. Returns true if the
+    /// id may be used. Otherwise waits briefly and returns false, so that the caller retries, or
+    /// throws if the clock is too far behind.
     private boolean mayBeAhead(long time, long now, long lastTime) {
         long aheadMillis = (time - now) * layout.unit().toMillis();
         boolean isBehind = now < lastTime;

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/// Makes strictly increasing ULIDs: within a millisecond, and while the clock is behind, each is
-/// the previous one plus one.
+/// Generates strictly increasing ULIDs. Within one millisecond, and while the clock is behind, each
+/// ULID is the previous one plus one. Thread-safe.
 public final class Ulids {
     private static final int TIME_SHIFT = 16;
 

@@ -7,9 +7,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/// Makes UUIDs of version 7 (RFC 9562, 5.7): sorted by time, hard to guess, made without a cluster.
-/// Those of one generator strictly increase (6.2, method 1): 12 bits count within a millisecond,
-/// starting at random in the lower half; an overflow moves on to the next millisecond.
+/// Generates version 7 UUIDs (RFC 9562, section 5.7), which are sorted by time, hard to guess, and
+/// need no cluster. Thread-safe.
+///
+/// The UUIDs of one generator strictly increase (section 6.2, method 1). A 12-bit counter orders
+/// them within a millisecond. It starts at a random value in the lower half of its range, and
+/// overflows into the next millisecond.
 public final class UuidV7 {
     private static final int COUNTER_BITS = 12;
     private static final long COUNTER_MASK = (1L << COUNTER_BITS) - 1;

@@ -1,7 +1,8 @@
 package io.althing.client.id;
 
-/// A worker number that is exclusive for a range of times. That makes it safe to assign the number
-/// to another process: its ids start after the end of the previous range, whatever the clocks show.
+/// A worker number for [Snowflakes] that one process owns for a range of timestamps. The number can
+/// safely pass to another process, because that process uses only timestamps after the previous
+/// range, whatever the clocks show.
 public interface WorkerNumber {
     long number();
 
@@ -13,8 +14,8 @@ public interface WorkerNumber {
     /// number is renewed.
     long endMillis();
 
-    /// A manually assigned number. Two processes with the same number make the same ids, and so may
-    /// a process that restarts after its clock was set back.
+    /// Returns a manually assigned number that never expires. Two processes with the same number
+    /// can generate duplicate ids. So can one process that restarts after its clock was set back.
     static WorkerNumber fixed(long number) {
         return new WorkerNumber() {
             @Override

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends requests to one cluster.
 ///
-/// @param name in the map; empty for the cluster that the client is connected to
+/// @param name the cluster's name in the shard map; empty for the cluster that the client is
+///     connected to
 
 record ClusterCalls(KeysNetwork network, String name, List<String> endpoints) {
     static ClusterCalls home(KeysNetwork network) {
@@ -33,7 +34,8 @@ record ClusterCalls(KeysNetwork network, String name, List<String> endpoints) {
         return network.await(send(method, request));
     }
 
-    /// Sends a request of a transaction that cannot have committed yet.
+    /// Sends a request that precedes the commit, and waits for the response. A failure means that
+    /// the transaction did not commit.
     <Q, A> A prepare(MethodDescriptor<Q, A> method, Q request) {
         return prepared(send(method, request));
     }
@@ -46,7 +48,7 @@ record ClusterCalls(KeysNetwork network, String name, List<String> endpoints) {
         }
     }
 
-    /// Waits for a request that others can make up for.
+    /// Waits for a best-effort request, and returns whether it succeeded.
     boolean succeeds(CompletableFuture<?> response) {
         try {
             network.await(response);
@@ -72,7 +74,7 @@ record ClusterCalls(KeysNetwork network, String name, List<String> endpoints) {
                     .build();
         } catch (AlthingException e) {
             if (KeyFailures.has(e, "ENDED")) {
-                // A proxy may have repeated the request, so it can be this commit that has ended the transaction.
+                // A proxy may have resent the request, so this very commit may have ended the transaction.
                 return CommitKeysResponse.newBuilder()
                         .setRevision(settle(request.getTransaction(), e))
                         .build();
@@ -81,9 +83,10 @@ record ClusterCalls(KeysNetwork network, String name, List<String> endpoints) {
         }
     }
 
-    /// Decides the commit of a transaction across clusters.
+    /// Commits a cross-cluster transaction at its primary, which decides the outcome for all
+    /// clusters.
     ///
-    /// @throws RefusedException if it was rolled back
+    /// @throws RefusedException if the transaction was rolled back
     void commitPrimary(FinishShardRequest request) {
         KeyTransactionOutcome outcome;
         try {
@@ -95,8 +98,8 @@ record ClusterCalls(KeysNetwork network, String name, List<String> endpoints) {
         revisionOf(outcome, null);
     }
 
-    /// Returns the revision of a commit whose response is lost, or makes sure that it never takes
-    /// effect.
+    /// Resolves a commit whose response was lost. Returns its revision if it took effect; otherwise
+    /// rolls it back and throws.
     private long settle(KeyTransactionId transaction, AlthingException lost) {
         KeyTransactionOutcome outcome = KeyTransactionOutcome.getDefaultInstance();
         try {

@@ -14,19 +14,23 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
-/// The network of real clients. It connects to further clusters when they are first needed.
+/// The gRPC implementation of [KeysNetwork]. It connects to other clusters when they are first
+/// needed.
 
 public final class GrpcKeysNetwork implements KeysNetwork {
     private final Rpc home;
     private final Function<List<String>, Rpc> connect;
     private final Map<List<String>, Rpc> others = new HashMap<>();
 
-    /// Initialised at the first transaction, because that takes several milliseconds.
+    /// Holds the random generator, which is created lazily because that takes several milliseconds.
     private static final class Ids {
         static final SecureRandom RANDOM = new SecureRandom();
     }
 
-    /// @param connect makes a client for endpoints, with the credentials of the first one
+    /// Creates a network for the connected cluster `home`.
+    ///
+    /// @param connect creates a client for another cluster's endpoints, with the same credentials
+    ///     as `home`
     public GrpcKeysNetwork(Rpc home, Function<List<String>, Rpc> connect) {
         this.home = home.atLeader();
         this.connect = connect;
@@ -50,7 +54,8 @@ public final class GrpcKeysNetwork implements KeysNetwork {
         return response;
     }
 
-    /// A closed client refuses the request.
+    /// Returns the client for these endpoints. After `home` is closed, returns `home`, which
+    /// rejects the request.
     private synchronized Rpc rpcOf(List<String> endpoints) {
         return home.isClosed()
                 ? home
@@ -77,7 +82,7 @@ public final class GrpcKeysNetwork implements KeysNetwork {
         return Ids.RANDOM.nextLong() | 1;
     }
 
-    /// Disconnects from the further clusters. Close the first one before.
+    /// Disconnects from the other clusters. Close the home client first.
     public synchronized void close() {
         others.values().forEach(Rpc::close);
     }

@@ -5,16 +5,20 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The transactions that hold or await locks in one cluster, and its keys with most conflicts. Keys
-/// are cut after 200 bytes.
+/// A report on contention in one cluster: the transactions that hold or wait for locks, and the
+/// keys with the most conflicts. Keys are truncated to 200 bytes.
 ///
-/// @param now the cluster's time
+/// @param now the cluster's current time
 
 public record KeyContention(List<Open> transactions, List<Conflicted> conflicts, Instant now) {
-    /// @param id its first six digits, as in the message of a deadlock
-    /// @param lockedKeys the first 10
-    /// @param waitsFor the id of the holder of `waitsForKey`; both are empty unless it waits
-    /// @param primaryCluster not empty if the locks are those of a prewrite
+    /// A transaction that holds or waits for locks.
+    ///
+    /// @param id the first six digits of its id, as deadlock messages show them
+    /// @param lockedKeys the first 10 keys that it has locked
+    /// @param waitsFor the id of the transaction that holds `waitsForKey`; both are empty unless
+    ///     this transaction waits
+    /// @param primaryCluster the cluster that decides the commit, if the locks belong to a
+    ///     cross-cluster commit; otherwise empty
     public record Open(
             String id,
             String label,
@@ -26,6 +30,7 @@ public record KeyContention(List<Open> transactions, List<Conflicted> conflicts,
             String waitsFor,
             String primaryCluster) {}
 
+    /// A key with its number of conflicts and the time of the last conflict.
     public record Conflicted(String key, boolean isSharded, long conflicts, Instant last) {}
 
     static KeyContention of(ListKeyTransactionsResponse list) {

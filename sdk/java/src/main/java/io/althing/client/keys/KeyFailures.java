@@ -7,7 +7,7 @@ import io.althing.client.error.UnavailableException;
 import io.althing.client.error.UnknownOutcomeException;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the refusals of transactions over keys apart.
+/// Classifies the errors of transactions over keys.
 
 final class KeyFailures {
     private KeyFailures() {}
@@ -29,7 +29,8 @@ final class KeyFailures {
                 || has(failure, "STALE_MAP");
     }
 
-    /// Returns the error for a failed request that comes before the point of decision.
+    /// Translates the failure of a request that was sent before the commit. An unknown outcome
+    /// becomes [UnavailableException], because the transaction cannot have committed.
     static AlthingException beforeDecision(AlthingException failure, String cluster) {
         return failure instanceof UnavailableException || failure instanceof UnknownOutcomeException
                 ? new UnavailableException(

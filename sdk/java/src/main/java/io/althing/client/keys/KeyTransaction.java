@@ -27,11 +27,11 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt of a transaction. It reads one snapshot and its own writes, and writes nothing
-/// before the commit. Not thread-safe; each method may block.
+/// One attempt of a transaction. It reads from one snapshot and sees its own writes, which are
+/// buffered until the commit. Not thread-safe; each method may block.
 ///
-/// Let the exceptions of these methods leave the body: some of them make the transaction begin
-/// again.
+/// Do not swallow the exceptions of these methods in the body, because some of them trigger a retry
+/// of the transaction.
 
 public final class KeyTransaction {
     private static final int BYTES_MAX = 1 << 20;
@@ -41,7 +41,7 @@ public final class KeyTransaction {
     private final BiFunction<String, List<NewMessage>, PublishRequest> messages;
     private final CommitKeysRequest.Builder commit = CommitKeysRequest.newBuilder();
 
-    /// The keys as they were read; empty for missing ones.
+    /// The keys that this attempt has read, with an empty value for each key that did not exist.
     private final Map<Bytes, Optional<KeyValue>> seen = new HashMap<>();
 
     /// The keys that must be unchanged at the commit, besides those that were read and written.
@@ -54,7 +54,8 @@ public final class KeyTransaction {
     /// 0 until the first read.
     private long snapshot;
 
-    /// Whether something was read without a lock. Until then each lock moves the snapshot forward.
+    /// Whether something was read without a lock. Until then, each acquired lock advances the
+    /// snapshot.
     private boolean isSnapshotFixed;
 
     private @Nullable AlthingException failure;
@@ -69,8 +70,9 @@ public final class KeyTransaction {
         return get(Bytes.of(key));
     }
 
-    /// Returns a key. If this transaction has written it, its revisions are 0. Of a sharded key,
-    /// only `modRevision` is set: it is the timestamp of its commit.
+    /// Reads a key, or returns an empty result if it does not exist. If this transaction has
+    /// written the key, the revisions in the result are 0. For a sharded key, only `modRevision` is
+    /// set, and it holds the commit timestamp.
     public Optional<KeyValue> get(Bytes key) {
         requireOpen();
         KeyWrite own = writes.get(key);
@@ -93,11 +95,11 @@ public final class KeyTransaction {
         return getForUpdate(Bytes.of(key));
     }
 
-    /// Returns a key, and makes the commit depend on its being unchanged, at each isolation level.
-    /// A pessimistic transaction first waits for the key's lock.
+    /// Reads a key and, at every isolation level, lets the commit succeed only if the key is
+    /// unchanged. A pessimistic transaction first waits for the key's lock.
     ///
-    /// Read for update before any other read: the snapshot is then taken after the locks, and the
-    /// first attempt commits.
+    /// In a pessimistic transaction, call this method before any other read. The snapshot is then
+    /// taken after the locks are acquired, which avoids a retry.
     public Optional<KeyValue> getForUpdate(Bytes key) {
         lock(key);
         Optional<KeyValue> found = get(key);
@@ -112,10 +114,11 @@ public final class KeyTransaction {
         return scan(keys, Integer.MAX_VALUE);
     }
 
-    /// Returns the first keys of a range. If the transaction is serializable, it conflicts with
-    /// each write to the part of the range that it has read, also with a new key.
+    /// Returns up to `limit` keys from the start of a range. A serializable transaction conflicts
+    /// with any concurrent write to the part of the range that it has read, including the creation
+    /// of a key.
     ///
-    /// @param limit at least 1
+    /// @param limit the maximum number of keys; at least 1
     public List<KeyValue> scan(Keys keys, int limit) {
         requireOpen();
         if (limit < 1) {
@@ -191,7 +194,7 @@ public final class KeyTransaction {
         }
     }
 
-    /// Sends messages with the commit, and only with it.
+    /// Adds messages that are published if and only if the transaction commits.
     ///
     /// @throws IllegalStateException in a transaction over sharded keys
     public void publish(String topic, NewMessage... newMessages) {
@@ -229,7 +232,7 @@ public final class KeyTransaction {
         }
     }
 
-    /// An attempt that has failed never commits, even if its body catches the exception.
+    /// Records a failure, so that the attempt cannot commit even if the body catches the exception.
     private AlthingException fail(AlthingException cause) {
         failure = cause;
         return cause;
@@ -296,7 +299,7 @@ public final class KeyTransaction {
 
     void commit() {
         if (writes.isEmpty() && commit.getMessagesCount() == 0 && released == null && !run.hasLocks()) {
-            // It has read one snapshot, which needs no check.
+            // A read-only transaction has seen one consistent snapshot, so there is nothing to check.
             return;
         }
         if (snapshot == 0) {
@@ -304,7 +307,7 @@ public final class KeyTransaction {
         }
         writes.keySet().stream().filter(seen::containsKey).forEach(guarded::add);
         if (run.keyspace.isSharded() && !run.hasLocks()) {
-            // All reads are of one snapshot, and a prewrite checks its keys against it.
+            // Written keys need no separate check, because the prewrite checks them against the snapshot.
             guarded.removeAll(writes.keySet());
         }
         for (Bytes key : guarded) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Runs transactions over the ordinary keys, or over the sharded keys. Any thread.
+/// Runs transactions over either the ordinary keys or the sharded keys. Thread-safe.
 
 public final class KeyTransactions {
     private final TransactedKeys keyspace;
@@ -27,30 +27,32 @@ public final class KeyTransactions {
         this.messages = messages;
     }
 
-    /// Returns the transactions over the ordinary keys. Programs use `Althing.transact`.
+    /// Returns an instance for the ordinary keys. Applications use `Althing.transact` instead.
     ///
-    /// @param messages makes the request that sends messages to a topic
+    /// @param messages builds the request that publishes messages to a topic
     public static KeyTransactions ordinary(
             KeysNetwork network, BiFunction<String, List<NewMessage>, PublishRequest> messages) {
         return new KeyTransactions(new OrdinaryKeys(network), network, messages);
     }
 
-    /// Runs a body and commits it. After a conflict or a deadlock, this pauses and runs the body
-    /// again.
+    /// Runs the body and commits its writes. After a conflict or a deadlock, this method pauses and
+    /// runs the body again. It blocks until the transaction has ended.
     ///
-    /// Each exception but the last three means that nothing was written.
+    /// After [UnknownOutcomeException], [CallInterruptedException] or [ClientClosedException], the
+    /// transaction may have committed. After any other exception, nothing was written.
     ///
-    /// @throws X what the body throws
+    /// @throws X if the body throws it
     /// @throws ConflictException if the last attempt had a conflict or a deadlock, which the
     ///     message names
-    /// @throws CompactedException if the snapshot of the last attempt was compacted or collected
-    /// @throws RefusedException with the reason `TIMED_OUT` after the timeout, and `NO_MAP` for a
-    ///     sharded key of no cluster
+    /// @throws CompactedException if the snapshot of the last attempt was compacted or
+    ///     garbage-collected
+    /// @throws RefusedException with the reason `TIMED_OUT` after the timeout, or `NO_MAP` for a
+    ///     sharded key that is assigned to no cluster
     /// @throws InvalidRequestException for more than 10,000 reads and writes, 1 MiB, or 1,000 locks
     /// @throws UnavailableException if a cluster does not respond before the commit
     /// @throws UnknownOutcomeException if the cluster confirms neither the commit nor its rollback
-    /// @throws CallInterruptedException if this thread is interrupted; it may have committed
-    /// @throws ClientClosedException if the client is closed meanwhile; it may have committed
+    /// @throws CallInterruptedException if this thread is interrupted
+    /// @throws ClientClosedException if the client is closed during the transaction
     public <T extends @Nullable Object, X extends Exception> T transact(
             TransactOptions options, TransactionBody<T, X> body) throws X {
         var run = new TransactionRun(options, keyspace, network);

@@ -5,13 +5,14 @@ import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// All that transactions need of their surroundings. The simulator has its own; programs do not use
-/// this.
+/// The network, clock and randomness that transactions use. The simulator supplies its own
+/// implementation. Applications do not use this interface.
 
 public interface KeysNetwork {
-    /// Sends a request. The future fails with an [AlthingException].
+    /// Sends a request. On failure, the future completes with an [AlthingException].
     ///
-    /// @param endpoints of a cluster in the map; empty for the one that the client is connected to
+    /// @param endpoints the endpoints of a cluster in the shard map; empty for the connected
+    ///     cluster
     <Q, A> CompletableFuture<A> send(List<String> endpoints, MethodDescriptor<Q, A> method, Q request, RetryMode mode);
 
     <A> A await(CompletableFuture<A> response);

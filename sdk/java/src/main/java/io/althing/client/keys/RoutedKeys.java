@@ -8,7 +8,7 @@ import io.althing.api.v1.ShardTimestamp;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.UnavailableException;
 
-/// The sharded keys: each request goes to the cluster that has them.
+/// Reads and commits sharded keys by routing each request to the cluster that owns the keys.
 
 final class RoutedKeys implements TransactedKeys {
     private final ShardRouter router;
@@ -69,7 +69,8 @@ final class RoutedKeys implements TransactedKeys {
         }
     }
 
-    /// The keys may have left a cluster that was then shut down.
+    /// Drops the cached shard map if a cluster is unavailable, because its keys may have been moved
+    /// before it was shut down.
     private void refreshIfAway(AlthingException failure) {
         if (failure instanceof UnavailableException) {
             router.forget();

@@ -20,14 +20,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Shows and changes the map of sharded keys. Its methods block, and need the role root in all
-/// clusters. Each may be repeated after a failure.
+/// Shows and changes the shard map, which assigns ranges of sharded keys to clusters. All methods
+/// block, need the role `root` in all clusters, and are safe to retry after a failure.
 
 public final class ShardAdmin {
-    /// Much longer than the lock of a prewrite blocks others.
+    /// How long a move waits for the locks in one slice. This is much longer than a prewrite's lock
+    /// can block others.
     private static final Duration SLICE_TIME = Duration.ofSeconds(30);
 
-    /// A part of a range that has arrived at its cluster.
+    /// A slice of a moving range that has arrived at the target cluster.
     public record MovedSlice(ShardLayout.Assignment range, int keyCount) {}
 
     private final ShardRouter router;
@@ -36,22 +37,25 @@ public final class ShardAdmin {
         this.router = router;
     }
 
-    /// Returns the map, which has no clusters if this cluster is not the home of one.
+    /// Returns the shard map. It lists no clusters unless the connected cluster is the one that
+    /// stores the map.
     public ShardLayout map() {
         return ShardLayout.of(router.reload());
     }
 
-    /// Returns how many keys a cluster of the map stores, with deleted ones that are not collected yet.
+    /// Returns how many sharded keys a cluster stores, including deleted keys that are not
+    /// garbage-collected yet.
     public long keyCount(String cluster) {
         return router.cluster(cluster)
                 .call(ShardsGrpc.getGetMapMethod(), ShardsRequest.getDefaultInstance())
                 .getKeyCount();
     }
 
-    /// Returns the transactions that hold or await locks in a cluster, and its keys with most
-    /// conflicts.
+    /// Returns the transactions that hold or wait for locks in a cluster, and the keys with the
+    /// most conflicts.
     ///
-    /// @param cluster empty for the one that the client is connected to, which needs no map
+    /// @param cluster the cluster's name; empty for the connected cluster, which works without a
+    ///     shard map
     public KeyContention contention(String cluster) {
         return KeyContention.of(transactions(cluster));
     }
@@ -61,11 +65,12 @@ public final class ShardAdmin {
                 .call(KeyTransactionsGrpc.getListMethod(), ListKeyTransactionsRequest.getDefaultInstance());
     }
 
-    /// Adds a cluster to the map, or changes its endpoints. The first call creates the map. A new
-    /// cluster has no keys until a range is moved to it.
+    /// Adds a cluster to the shard map, or changes its endpoints. The first call creates the map. A
+    /// new cluster has no keys until a range is moved to it.
     ///
-    /// @param endpoints as all clients reach its members
-    /// @throws RefusedException if that cluster has another map, or another name in this one
+    /// @param endpoints the addresses at which all clients can reach the cluster's members
+    /// @throws RefusedException if the cluster belongs to another map, or has another name in this
+    ///     map
     public void addCluster(String name, List<String> endpoints) {
         if (endpoints.isEmpty()) {
             throw new IllegalArgumentException("a cluster needs at least one endpoint, such as 10.0.0.1:2379");
@@ -98,17 +103,17 @@ public final class ShardAdmin {
         router.reload();
     }
 
-    /// Moves a range to a cluster, or assigns it for the first time, while transactions run. It
-    /// moves in slices of at most 1,000 keys; transactions wait for the slice that is on its way.
-    /// If this is interrupted, that slice is unavailable until a move is called again, which
-    /// finishes it first.
+    /// Moves a range of keys to a cluster, or assigns the range for the first time, while
+    /// transactions keep running. The range moves in slices of at most 1,000 keys, and transactions
+    /// wait only for the slice in transit. If the move is interrupted, that slice stays unavailable
+    /// until the next call of this method finishes it.
     ///
-    /// @param from empty for the beginning
-    /// @param to exclusive; empty for no end
-    /// @param progress gets each slice that has moved
+    /// @param from the first key; empty for the start of the keyspace
+    /// @param to the end of the range, exclusive; empty for no end
+    /// @param progress called after each slice has moved
     public void move(Bytes from, Bytes to, String target, Consumer<MovedSlice> progress) {
         router.reload();
-        // A target that is away must not leave a slice unavailable.
+        // Check that the target responds. Otherwise the first slice would become unavailable.
         keyCount(target);
         var wanted = ShardMove.newBuilder()
                 .setFrom(from.toByteString())
@@ -120,7 +125,7 @@ public final class ShardAdmin {
                 ShardSlice slice = moveSlice(move);
                 progress.accept(new MovedSlice(ShardLayout.assignment(slice.getMove()), slice.getKeysCount()));
             } catch (AlthingException e) {
-                // Otherwise another client has finished this slice.
+                // The error is harmless only if another client has finished this slice.
                 if (!KeyFailures.has(e, "STALE_MAP")
                         || router.reload().getMove().getId() == move.getId()) {
                     throw e;
@@ -160,10 +165,12 @@ public final class ShardAdmin {
         }
     }
 
-    /// Finishes what dead clients have left: their expired locks, and their decisions. Readers
-    /// resolve the locks that they meet anyway, so this only frees memory. It needs all clusters.
+    /// Removes the expired locks and the commit records that crashed clients have left behind.
+    /// Readers resolve such locks anyway when they meet them, so this method only frees memory. All
+    /// clusters must be reachable.
     ///
-    /// @return how many locks of transactions and how many decisions it has removed, together
+    /// @return the number of transactions whose locks were removed, plus the number of removed
+    ///     commit records
     public int cleanUp() {
         List<ClusterCalls> clusters = router.reload().getClustersList().stream()
                 .map(each -> router.cluster(each.getName()))
@@ -195,7 +202,7 @@ public final class ShardAdmin {
     private void resolve(ClusterCalls cluster, OpenKeyTransaction open) {
         if (router.reload().getClustersList().stream()
                 .noneMatch(each -> each.getName().equals(open.getPrimaryCluster()))) {
-            // No cluster can decide it, so it would block its keys and their move for ever.
+            // The primary is not in the map, so roll back. Otherwise the lock would block its keys forever.
             cluster.call(ShardsGrpc.getFinishMethod(), ShardRouter.finish(open.getTransaction(), 0));
             return;
         }

@@ -10,18 +10,22 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// The map of sharded keys.
+/// The shard map, which assigns ranges of sharded keys to clusters.
 ///
-/// @param name of the cluster that was asked; empty if it is in no map
-/// @param endpoints by the name of each cluster; empty unless that cluster keeps the map
-/// @param ranges in order, without gaps
-/// @param moving the range whose first slice is on its way, with its target
+/// @param name the name of the responding cluster; empty if it belongs to no map
+/// @param endpoints the endpoints of each cluster, by name; empty unless the responding cluster
+///     stores the map
+/// @param ranges all ranges, in key order and without gaps
+/// @param moving the range that is being moved, with its target cluster; its first slice is in
+///     transit
 
 public record ShardLayout(
         String name, Map<String, List<String>> endpoints, List<Assignment> ranges, Optional<Assignment> moving) {
-    /// @param from empty for the beginning
-    /// @param to exclusive; empty for no end
-    /// @param cluster empty for none
+    /// A range of keys and the cluster that it is assigned to.
+    ///
+    /// @param from the first key; empty for the start of the keyspace
+    /// @param to the end of the range, exclusive; empty for no end
+    /// @param cluster the cluster's name; empty if the range is unassigned
     public record Assignment(Bytes from, Bytes to, String cluster) {}
 
     static ShardLayout of(ShardMap map) {

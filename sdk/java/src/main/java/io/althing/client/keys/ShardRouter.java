@@ -17,17 +17,17 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Knows which cluster has which sharded keys, and removes the locks that other clients have left.
-/// Any thread.
+/// Finds the cluster that owns a sharded key, and resolves locks that other clients have left
+/// behind. Thread-safe.
 
 final class ShardRouter {
     static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    /// The first part of a range that one cluster has.
+    /// The leading part of a requested range that belongs to a single cluster.
     ///
-    /// @param end as in requests
-    /// @param next the first key of the rest; empty if there is none
+    /// @param end the end of that part, encoded like a request's `range_end`
+    /// @param next the first key of the remaining range; empty if nothing remains
     record Route(ClusterCalls cluster, ByteString end, ByteString next) {}
 
     final ClusterCalls home;
@@ -100,7 +100,8 @@ final class ShardRouter {
         return isCut ? new Route(cluster, boundary, boundary) : new Route(cluster, end, ByteString.EMPTY);
     }
 
-    /// Reads the map again after a cluster has refused keys, and waits if they are on their way.
+    /// Reloads the shard map after a cluster has rejected keys, and pauses before the retry,
+    /// because the keys may be moving.
     void refresh(TimeLimit time, int attempt) {
         ShardMap map = reload();
         time.check(
@@ -111,10 +112,10 @@ final class ShardRouter {
         time.pause(attempt);
     }
 
-    /// Commits or rolls back a lock as its primary says. If its transaction is undecided, it is
-    /// rolled back once the lock has expired.
+    /// Commits or rolls back a locked write according to the decision at its primary cluster. An
+    /// undecided transaction is rolled back once the lock has expired.
     ///
-    /// @return false if the transaction may still commit
+    /// @return false if the transaction is undecided and may still commit
     boolean resolve(ClusterCalls cluster, PrewriteLock lock) {
         KeyTransactionOutcome outcome = cluster(lock.getPrimaryCluster())
                 .prepare(

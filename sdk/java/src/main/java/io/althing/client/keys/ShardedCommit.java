@@ -25,10 +25,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/// One commit of sharded keys. It takes one step if one cluster has all of its keys. Otherwise it
-/// follows Peng and Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
-/// Notifications", section 2.2: prewrites, a timestamp, the commit of the primary, and then the
-/// secondaries.
+/// Commits one transaction over sharded keys. If one cluster owns all the keys, the commit is a
+/// single request. Otherwise it prewrites (locks) the keys, gets a timestamp, validates the reads,
+/// commits at the primary, and then commits at the secondaries. This follows Peng and Dabek,
+/// "Large-scale Incremental Processing Using Distributed Transactions and Notifications", section
+/// 2.2.
 final class ShardedCommit {
     private final ShardRouter router;
     private final KeyTransactionId transaction;
@@ -68,7 +69,7 @@ final class ShardedCommit {
                         .setSharded(true));
     }
 
-    /// Returns the timestamp of the commit.
+    /// Performs the commit, and returns its timestamp.
     long run() {
         List<ClusterCalls> writers = parts.entrySet().stream()
                 .filter(part -> part.getValue().getWritesCount() > 0)
@@ -157,7 +158,7 @@ final class ShardedCommit {
             try {
                 pastLocks(cluster, cluster.prepared(responses.get(i)), () -> cluster.prepare(method, request));
             } catch (AlthingException e) {
-                // A rollback that overtakes a prewrite would leave its locks behind.
+                // Keep waiting for the others: a rollback that overtakes a prewrite would leave its locks behind.
                 failure = failure == null ? e : failure;
                 if (e instanceof UnavailableException) {
                     silent.add(cluster);
@@ -169,8 +170,9 @@ final class ShardedCommit {
         }
     }
 
-    /// Repeats a request while it meets locks of transactions that have ended. It waits for no
-    /// other transaction, because that one may be waiting for this one.
+    /// Resolves the locks of finished transactions that block a request, and retries the request. A
+    /// lock of a running transaction causes a conflict instead, because waiting for it could
+    /// deadlock.
     private CommitKeysResponse pastLocks(
             ClusterCalls cluster, CommitKeysResponse first, Supplier<CommitKeysResponse> again) {
         CommitKeysResponse response = first;
@@ -192,10 +194,11 @@ final class ShardedCommit {
         }
     }
 
-    /// Commits or rolls back the secondaries. Readers finish those that this fails to reach.
+    /// Commits or rolls back at the secondaries. If a secondary cannot be reached, later readers
+    /// finish the work there.
     ///
-    /// @param timestamp 0 rolls back
-    /// @return whether all have confirmed it
+    /// @param timestamp the commit timestamp; 0 to roll back
+    /// @return whether all secondaries have confirmed
     private boolean finish(List<ClusterCalls> secondaries, long timestamp) {
         var responses = secondaries.stream()
                 .map(cluster -> cluster.send(ShardsGrpc.getFinishMethod(), ShardRouter.finish(transaction, timestamp)))

@@ -2,9 +2,9 @@ package io.althing.client.keys;
 
 import org.jspecify.annotations.Nullable;
 
-/// Keys that are spread over several clusters. They are a keyspace of their own, which only
-/// transactions read and change. Connect to the cluster that keeps the map; the others get the same
-/// login. Any thread.
+/// Keys that are spread over several clusters. They are separate from the ordinary keys, and only
+/// transactions can read or change them. Connect to the cluster that stores the shard map; the
+/// client uses the same login for the other clusters. Thread-safe.
 ///
 /// ```java
 /// althing.shards().transact(tx -> {
@@ -18,7 +18,7 @@ public final class ShardedKeys {
     private final ShardRouter router;
     private final KeyTransactions transactions;
 
-    /// Programs use `Althing.shards()`.
+    /// Creates an instance. Applications use `Althing.shards()` instead.
     public ShardedKeys(KeysNetwork network) {
         this.router = new ShardRouter(network);
         this.transactions = new KeyTransactions(new RoutedKeys(router), network, (topic, messages) -> {
@@ -42,7 +42,7 @@ public final class ShardedKeys {
         return router.home.network();
     }
 
-    /// The map and its changes, for operators.
+    /// Returns the operator API that shows and changes the shard map.
     public ShardAdmin admin() {
         return new ShardAdmin(router);
     }

@@ -4,7 +4,7 @@ import io.althing.client.error.RefusedException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// The time that a transaction or a move has left, and its pauses.
+/// Tracks the deadline of a transaction or a move, and pauses between its attempts.
 
 final class TimeLimit {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
@@ -24,7 +24,9 @@ final class TimeLimit {
         return TimeUnit.NANOSECONDS.toMillis(endNanos - network.nanoTime());
     }
 
-    /// @param cause what has taken the time
+    /// Throws if the deadline has passed.
+    ///
+    /// @param cause the explanation for the error message
     /// @throws RefusedException with the reason `TIMED_OUT` if no time is left
     void check(String cause) {
         if (leftMillis() <= 0) {

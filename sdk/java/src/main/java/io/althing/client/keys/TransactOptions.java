@@ -2,25 +2,27 @@ package io.althing.client.keys;
 
 import java.time.Duration;
 
-/// How a transaction over keys runs. Immutable.
+/// The options of a transaction over keys. Immutable.
 ///
-/// @param timeout for all attempts together, at most 2 minutes. The locks of a client that dies
-///     stay for so long
-/// @param attemptsMax at least 1
-/// @param label shown to operators while the transaction holds or awaits locks; at most 100
-///     characters
+/// @param timeout the time limit for all attempts together, at most 2 minutes. If the client
+///     crashes, its locks remain until this time is up.
+/// @param attemptsMax the maximum number of attempts; at least 1
+/// @param label a description that operators see while the transaction holds or waits for locks; at
+///     most 100 characters
 
 public record TransactOptions(
         Isolation isolation, boolean isPessimistic, Duration timeout, int attemptsMax, String label) {
     private static final Duration TIMEOUT_MAX = Duration.ofMinutes(2);
 
-    /// The levels of Berenson et al., "A Critique of ANSI SQL Isolation Levels".
+    /// The isolation levels, as defined by Berenson et al., "A Critique of ANSI SQL Isolation
+    /// Levels".
     public enum Isolation {
-        /// Reads see one snapshot. Of two concurrent transactions that write the same key, one is
-        /// repeated. Write skew is possible, unless both read with [KeyTransaction#getForUpdate].
+        /// Reads see one snapshot. If two concurrent transactions write the same key, one of them
+        /// is retried. Write skew is possible: each can change a key that the other has only read,
+        /// unless both read with [KeyTransaction#getForUpdate].
         SNAPSHOT,
-        /// Transactions behave as if they ran one after the other, also with keys that are added to
-        /// a range.
+        /// Transactions behave as if they ran one after the other. This also covers keys that are
+        /// inserted into a scanned range.
         SERIALIZABLE
     }
 
@@ -31,7 +33,8 @@ public record TransactOptions(
         }
     }
 
-    /// Serializable and optimistic, with at most 100 attempts in 10 seconds.
+    /// Returns options for a serializable, optimistic transaction with at most 100 attempts in 10
+    /// seconds.
     public static TransactOptions defaults() {
         return new TransactOptions(Isolation.SERIALIZABLE, false, Duration.ofSeconds(10), 100, "");
     }
@@ -40,8 +43,8 @@ public record TransactOptions(
         return new TransactOptions(level, isPessimistic, timeout, attemptsMax, label);
     }
 
-    /// Locks each key that is written or read for update, so that other transactions wait in turn
-    /// and need no repetition. Each lock costs a log entry.
+    /// Returns options that lock each key that is written or read for update. Competing
+    /// transactions then queue instead of retrying. Each lock costs one replicated write.
     public TransactOptions pessimistic() {
         return new TransactOptions(isolation, true, timeout, attemptsMax, label);
     }

@@ -4,16 +4,18 @@ import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
 
-/// The ordinary or the sharded keys, as transactions read and commit them.
+/// The keyspace, ordinary or sharded, that a transaction reads from and commits to.
 
 interface TransactedKeys {
     boolean isSharded();
 
-    /// Reads a page. A request without a snapshot takes one, and one without a key only does that.
+    /// Reads one page of keys. If the request has no snapshot, a new one is taken. A request
+    /// without a key only takes the snapshot.
     ReadKeysResponse read(ReadKeysRequest request, TimeLimit time);
 
-    /// Returns the revision or timestamp of the commit.
+    /// Commits, and returns the revision or timestamp of the commit.
     ///
-    /// @throws AlthingException that is an [UnknownOutcomeException] if it may have committed
+    /// @throws AlthingException if the commit fails; an [UnknownOutcomeException] means that it may
+    ///     have succeeded
     long commit(CommitKeysRequest request, TimeLimit time);
 }

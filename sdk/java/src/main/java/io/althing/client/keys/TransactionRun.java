@@ -23,7 +23,7 @@ final class TransactionRun {
     private boolean hasAskedForLocks;
     private long id;
 
-    /// In the cluster's time; 0 until a response has told that time.
+    /// The deadline by the cluster's clock; 0 until a response has reported the cluster's time.
     private long deadlineMillis;
 
     TransactionRun(TransactOptions options, TransactedKeys keyspace, KeysNetwork network) {
@@ -65,8 +65,8 @@ final class TransactionRun {
         return locked.contains(key);
     }
 
-    /// Waits for the lock of a key, and returns a snapshot after its earlier holders; 0 if that is
-    /// not known.
+    /// Acquires the lock of a key, waiting if necessary. Returns a snapshot that includes the
+    /// writes of earlier holders, or 0 if none is known.
     long lock(Bytes key) {
         var request = LockKeyRequest.newBuilder()
                 .setTransaction(idOf(id))
@@ -95,7 +95,8 @@ final class TransactionRun {
         return revision;
     }
 
-    /// Continues under a new id without locks, after the cluster has ended the old one.
+    /// Releases the locks and switches to a new transaction id, after the cluster has aborted the
+    /// old one.
     void renew() {
         release(true);
         id = home.network().randomId();

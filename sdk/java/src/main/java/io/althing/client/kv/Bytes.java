@@ -16,12 +16,12 @@ public final class Bytes implements Comparable<Bytes> {
         this.bytes = bytes;
     }
 
-    /// The text as UTF-8.
+    /// Encodes a text as UTF-8.
     public static Bytes of(String text) {
         return new Bytes(ByteString.copyFromUtf8(text));
     }
 
-    /// A copy of the array.
+    /// Returns a copy of the array's bytes.
     public static Bytes of(byte[] array) {
         return new Bytes(ByteString.copyFrom(array));
     }
@@ -31,7 +31,8 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.isEmpty() ? EMPTY : new Bytes(Objects.requireNonNull(bytes));
     }
 
-    /// A number as eight bytes, highest first, so that numbers from 0 on sort as keys.
+    /// Encodes a number as eight big-endian bytes, so that non-negative numbers sort correctly as
+    /// keys.
     public static Bytes of(long number) {
         return new Bytes(ByteString.copyFrom(
                 ByteBuffer.allocate(Long.BYTES).putLong(number).flip()));
@@ -97,7 +98,8 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.hashCode();
     }
 
-    /// The text if the bytes are valid UTF-8, otherwise hexadecimal. For display only.
+    /// Returns the text if the bytes are valid UTF-8, and hexadecimal digits otherwise. Use the
+    /// result only for display.
     @Override
     public String toString() {
         if (bytes.isValidUtf8()) {

@@ -5,10 +5,11 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.Compare.CompareResult;
 import io.etcd.jetcd.api.Compare.CompareTarget;
 
-/// What a [Condition] compares, for one key or for each of several:
+/// The left side of a [Condition]: an attribute of one key, or of each key in a range. Call a
+/// comparison method to get the condition, as in
 /// `Condition.version(Keys.prefix("jobs/")).below(3L)`.
 ///
-/// @param <T> a number, or bytes
+/// @param <T> the attribute's type, `Long` or [Bytes]
 public final class Comparand<T> {
     /// The lease target exists in etcd since 3.3 and in Althing, but not in the generated code.
     private static final int LEASE_TARGET = 4;
@@ -69,12 +70,14 @@ public final class Comparand<T> {
         return condition(CompareResult.NOT_EQUAL, value);
     }
 
-    /// Greater than `value`; bytes are compared one by one, unsigned.
+    /// Returns the condition that the attribute is greater than `value`. Bytes are compared
+    /// lexicographically as unsigned values.
     public Condition above(T value) {
         return condition(CompareResult.GREATER, value);
     }
 
-    /// Less than `value`; bytes are compared one by one, unsigned.
+    /// Returns the condition that the attribute is less than `value`. Bytes are compared
+    /// lexicographically as unsigned values.
     public Condition below(T value) {
         return condition(CompareResult.LESS, value);
     }

@@ -36,17 +36,17 @@ public final class Condition {
         this.wire = wire;
     }
 
-    /// The number of writes since the key was created.
+    /// Starts a condition on the number of writes since the key was created.
     public static Comparand<Long> version(Keys keys) {
         return Comparand.version(keys);
     }
 
-    /// The revision at which the key was created.
+    /// Starts a condition on the revision at which the key was created.
     public static Comparand<Long> createRevision(Keys keys) {
         return Comparand.createRevision(keys);
     }
 
-    /// The revision of the last write.
+    /// Starts a condition on the revision of the key's last write.
     public static Comparand<Long> modRevision(Keys keys) {
         return Comparand.modRevision(keys);
     }
@@ -55,7 +55,7 @@ public final class Condition {
         return Comparand.value(keys);
     }
 
-    /// The lease that the key is attached to; 0 for none.
+    /// Starts a condition on the id of the key's lease, which is 0 if the key has none.
     public static Comparand<Long> lease(Keys keys) {
         return Comparand.lease(keys);
     }
@@ -76,7 +76,7 @@ public final class Condition {
         return value(keys).compared(comparison, value);
     }
 
-    /// The key exists.
+    /// Returns the condition that the key exists.
     public static Condition exists(String key) {
         return exists(Bytes.of(key));
     }
@@ -85,7 +85,7 @@ public final class Condition {
         return createRevision(Keys.one(key)).above(0L);
     }
 
-    /// The key does not exist.
+    /// Returns the condition that the key does not exist.
     public static Condition absent(String key) {
         return absent(Bytes.of(key));
     }
@@ -102,12 +102,14 @@ public final class Condition {
         return value(Keys.one(key)).equalTo(value);
     }
 
-    /// The key exists and its value is less than `value`, byte by byte and unsigned.
+    /// Returns the condition that the key exists and its value is lexicographically less than
+    /// `value`.
     public static Condition valueBelow(Bytes key, Bytes value) {
         return value(Keys.one(key)).below(value);
     }
 
-    /// The key was last written at this revision, so it is unchanged since. 0 if it does not exist.
+    /// Returns the condition that the key was last written at `modRevision`, and is therefore
+    /// unchanged. Pass 0 to require that the key does not exist.
     public static Condition unchangedSince(Bytes key, long modRevision) {
         return modRevision(Keys.one(key)).equalTo(modRevision);
     }
@@ -116,22 +118,26 @@ public final class Condition {
         return unchangedSince(Bytes.of(key), modRevision);
     }
 
-    /// None of these keys was written after this revision. Deletions are not detected.
+    /// Returns the condition that none of these keys was written after the revision. Deletions are
+    /// not detected.
     public static Condition noneNewerThan(Keys keys, long revision) {
         return modRevision(keys).below(revision + 1);
     }
 
-    /// The key was created at this revision, so it was not deleted since.
+    /// Returns the condition that the key was created at this revision and has not been deleted
+    /// since.
     public static Condition createdAt(Bytes key, long createRevision) {
         return createRevision(Keys.one(key)).equalTo(createRevision);
     }
 
-    /// The key was written this many times since it was created.
+    /// Returns the condition that the key has been written exactly `version` times since it was
+    /// created.
     public static Condition versionIs(Bytes key, long version) {
         return version(Keys.one(key)).equalTo(version);
     }
 
-    /// The key is attached to this lease. 0 means no lease, and holds for a missing key, too.
+    /// Returns the condition that the key is attached to this lease. With 0, the condition holds if
+    /// the key has no lease or does not exist.
     public static Condition leaseIs(Bytes key, long lease) {
         return lease(Keys.one(key)).equalTo(lease);
     }

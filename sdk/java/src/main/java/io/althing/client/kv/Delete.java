@@ -2,7 +2,7 @@ package io.althing.client.kv;
 
 import io.etcd.jetcd.api.DeleteRangeRequest;
 
-/// Deletes keys. Missing keys are no error.
+/// An operation that deletes a key or a range of keys. It succeeds even if no such key exists.
 ///
 /// @param isPreviousWanted whether to return the deleted keys and values
 public record Delete(Keys keys, boolean isPreviousWanted) implements Operation {

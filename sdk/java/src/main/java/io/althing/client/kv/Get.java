@@ -19,7 +19,7 @@ public record Get(
     public enum Order {
         KEY,
         KEY_DESCENDING,
-        /// By revision of the last write.
+        /// Sorts by the revision of the last write, ascending.
         OLDEST_FIRST,
         NEWEST_FIRST
     }
@@ -53,7 +53,8 @@ public record Get(
         return new Get(keys, most, atRevision, order, isStale, isKeysOnly, isCountOnly);
     }
 
-    /// Fails with [io.althing.client.error.CompactedException] if the revision has been compacted.
+    /// Returns a copy that reads the keys as they were at an earlier revision. The read fails with
+    /// [io.althing.client.error.CompactedException] if that revision has been compacted.
     public Get atRevision(long revision) {
         return new Get(keys, limit, revision, order, isStale, isKeysOnly, isCountOnly);
     }
@@ -80,11 +81,12 @@ public record Get(
         return new Get(keys, limit, atRevision, order, true, isKeysOnly, isCountOnly);
     }
 
-    /// Omits the values.
+    /// Returns a copy that reads only the keys, without their values.
     public Get keysOnly() {
         return new Get(keys, limit, atRevision, order, isStale, true, isCountOnly);
     }
 
+    /// Returns a copy that only counts the keys; see [Result.Found#count()].
     public Get countOnly() {
         return new Get(keys, limit, atRevision, order, isStale, isKeysOnly, true);
     }

@@ -1,11 +1,11 @@
 package io.althing.client.kv;
 
-/// A key with its value and its revisions.
+/// A key with its value and metadata. A revision is the store-wide sequence number of a change.
 ///
-/// @param createRevision when the key was created, after its last deletion if there was one
-/// @param modRevision when it was last written
-/// @param version number of writes since it was created, from 1 on
-/// @param lease the lease it is attached to, or 0
+/// @param createRevision the revision at which the key was most recently created
+/// @param modRevision the revision at which the key was last written
+/// @param version the number of writes since the key was created, starting at 1
+/// @param lease the id of the lease that the key is attached to, or 0
 public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
     public static KeyValue of(io.etcd.jetcd.api.KeyValue wire) {
         return new KeyValue(

@@ -24,7 +24,7 @@ public record Keys(Bytes from, Bytes end) {
         return one(Bytes.of(key));
     }
 
-    /// All keys that begin with `prefix`. An empty prefix means all keys.
+    /// Returns the range of all keys that begin with `prefix`. An empty prefix selects all keys.
     public static Keys prefix(Bytes prefix) {
         return prefix.isEmpty() ? all() : new Keys(prefix, after(prefix.toByteString()));
     }
@@ -33,7 +33,9 @@ public record Keys(Bytes from, Bytes end) {
         return prefix(Bytes.of(prefix));
     }
 
-    /// @param end exclusive
+    /// Returns the range from `from`, inclusive, to `end`, exclusive.
+    ///
+    /// @throws IllegalArgumentException unless `from` is less than `end`
     public static Keys between(Bytes from, Bytes end) {
         if (end.compareTo(from) <= 0) {
             throw new IllegalArgumentException("there is no key between " + from + " and " + end);
@@ -41,6 +43,7 @@ public record Keys(Bytes from, Bytes end) {
         return new Keys(from, end);
     }
 
+    /// Returns the range of all keys that are greater than or equal to `from`.
     public static Keys from(Bytes from) {
         return new Keys(from, ZERO);
     }

@@ -9,13 +9,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Keys and values. Each method sends its request before it returns; see [Answer] for three ways to
-/// get the result.
+/// Reads and writes keys. Each method sends its request without waiting for the response; see
+/// [Answer] for the ways to get the result. Thread-safe.
 ///
-/// Reads are linearizable: they include every write that completed before the read began, whichever
-/// client and member were involved, unless [Get#allowStale()] is set. If a member does not respond
-/// to a read, the read goes to another one. A write is repeated only if it certainly had no effect;
-/// otherwise it fails with [UnknownOutcomeException].
+/// Reads are linearizable unless [Get#allowStale()] is set: they see every write that completed
+/// before the read began, through any client and member. If a member does not respond to a read,
+/// the client retries at another member. A write is retried only if it certainly had no effect.
+/// Otherwise it fails with [UnknownOutcomeException].
 public final class Kv {
 
     private final Rpc rpc;
@@ -29,6 +29,7 @@ public final class Kv {
         return new Kv(rpc.withTimeout(timeout));
     }
 
+    /// Reads one key. The result is empty if the key does not exist.
     public Answer<Optional<KeyValue>> get(String key) {
         return get(Bytes.of(key));
     }
@@ -41,20 +42,22 @@ public final class Kv {
         return rpc.ask(KVGrpc.getRangeMethod(), get.toWire(), RetryMode.READ, ResponseDecoder::found);
     }
 
+    /// Counts the keys in a range without transferring them.
     public Answer<Long> count(Keys keys) {
         return get(Get.of(keys).countOnly()).map(Result.Found::count);
     }
 
-    /// Returns all results of `get` in the order of keys and as of one revision. Pages are read
-    /// while the stream is consumed: it blocks, and fails as [Answer#await()] does.
+    /// Returns all results of `get` in key order, as of one revision. The stream fetches pages
+    /// lazily, so consuming it blocks and can throw as [Answer#await()] does.
     ///
-    /// @param get without a limit, and in the order of keys
-    /// @param pageSize number of keys per request, from 1 on; it is reduced where responses would
-    ///     be larger than this client or a member allows
+    /// @param get the read, which must have no limit and must be in key order
+    /// @param pageSize the number of keys per request, at least 1. It is reduced automatically if a
+    ///     response would be larger than this client or a member allows.
     public Stream<KeyValue> pages(Get get, int pageSize) {
         return PagedRange.stream(this, get, pageSize);
     }
 
+    /// Creates or overwrites a key. Key and value are encoded as UTF-8.
     public Answer<Result.Written> put(String key, String value) {
         return put(Put.of(key, value));
     }
@@ -67,6 +70,7 @@ public final class Kv {
         return rpc.ask(KVGrpc.getPutMethod(), put.toWire(), RetryMode.WRITE, ResponseDecoder::written);
     }
 
+    /// Deletes a key. The request succeeds even if the key does not exist.
     public Answer<Result.Deleted> delete(String key) {
         return delete(Delete.key(key));
     }
@@ -79,7 +83,8 @@ public final class Kv {
         return rpc.ask(KVGrpc.getDeleteRangeMethod(), delete.toWire(), RetryMode.WRITE, ResponseDecoder::deleted);
     }
 
-    /// Commits a transaction. If its conditions do not hold, that is a result, not an error.
+    /// Commits a transaction. A condition that does not hold is not an error: the `otherwise`
+    /// branch runs, and [Result.Committed#isHeld()] is false.
     public Answer<Result.Committed> commit(Transaction transaction) {
         RetryMode retryMode = transaction.isReadOnly() ? RetryMode.READ : RetryMode.WRITE;
         return rpc.ask(KVGrpc.getTxnMethod(), transaction.toWire(), retryMode, ResponseDecoder::committed);

@@ -54,7 +54,8 @@ final class PagedRange implements Iterator<KeyValue> {
         return page.hasNext();
     }
 
-    /// Halves the page size for this and later pages when a response is too large.
+    /// Reads the next page. If the response is too large, halves the page size for this and all
+    /// later pages.
     private Result.Found page(Keys keys) {
         while (true) {
             try {

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// The result of an [Operation].
 public sealed interface Result {
-    /// The store's revision when the operation was applied.
+    /// Returns the store's revision at which the operation was applied.
     long revision();
 
     /// The result of a [Get].
@@ -24,8 +24,8 @@ public sealed interface Result {
 
     /// The result of a [Put].
     ///
-    /// @param revision of this write: the key's modification revision
-    /// @param previous the previous value, if it was requested and existed
+    /// @param revision the revision of this write, which is the key's new `modRevision`
+    /// @param previous the previous value, if it was requested and the key existed
     record Written(long revision, Optional<KeyValue> previous) implements Result {}
 
     /// The result of a [Delete].

@@ -34,7 +34,7 @@ public record Transaction(List<Condition> conditions, List<Operation> then, List
         return new Transaction(conditions, List.of(), List.of());
     }
 
-    /// A transaction without conditions.
+    /// Returns a transaction that applies these operations unconditionally.
     public static Transaction of(Operation... operations) {
         return when().then(operations);
     }

@@ -36,10 +36,8 @@ public final class Lease implements AutoCloseable {
     public interface LossListener {
         void lost(Loss why);
 
-        /// Called for the lease of a session, with each renewal that reports a forced release in
-        /// the session. Must not block.
-        ///
-        /// @param revision of the last forced release
+        /// Receives the revision of the last forced release in a session. It is called for each
+        /// renewal of a session's lease that reports a forced release, and must not block.
         default void taken(long revision) {}
     }
 
@@ -106,8 +104,8 @@ public final class Lease implements AutoCloseable {
         return leases.revoke(id);
     }
 
-    /// Ends the lease as [#revoke()] does, and waits a short time for the response. Without one it
-    /// expires.
+    /// Revokes the lease like [#revoke()], and waits up to 2 seconds for the response. If the
+    /// request fails, the lease expires after its TTL.
     @Override
     public void close() {
         if (isOver.get()) {
@@ -120,7 +118,8 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    /// Stops the renewals without ending the lease. It is not safe any more.
+    /// Stops renewing the lease without revoking it, so that it expires later. [#isSafe()] returns
+    /// false from now on.
     public void abandon() {
         end();
     }

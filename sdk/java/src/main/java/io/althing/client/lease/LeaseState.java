@@ -4,11 +4,11 @@ import io.althing.client.kv.Bytes;
 import java.time.Duration;
 import java.util.List;
 
-/// A lease, as the cluster sees it.
+/// The state of a lease in the cluster.
 ///
-/// @param ttl time to live after a renewal
-/// @param remaining time to live from now on, in whole seconds
-/// @param keys attached to it, in their order
+/// @param ttl the time to live that each renewal restores
+/// @param remaining the time until the lease expires, in whole seconds
+/// @param keys the attached keys, sorted
 public record LeaseState(long id, Duration ttl, Duration remaining, List<Bytes> keys) {
     public LeaseState {
         keys = List.copyOf(keys);

@@ -23,7 +23,9 @@ import java.util.Optional;
 public final class Leases {
     private static final int LEASES_FIELD = 2;
 
-    /// Not part of the generated code. A listed lease has its id in the same field as a revocation.
+    /// etcd's `LeaseLeases` method, which the generated gRPC code lacks. The revoke messages stand
+    /// in for its messages, because a listed lease has its id in the same field as a revoke
+    /// request.
     private static final MethodDescriptor<LeaseRevokeRequest, LeaseRevokeResponse> LEASES =
             LeaseGrpc.getLeaseRevokeMethod().toBuilder()
                     .setFullMethodName("etcdserverpb.Lease/LeaseLeases")
@@ -37,9 +39,10 @@ public final class Leases {
         this.renewals = new Renewals(rpc);
     }
 
-    /// Creates a lease that ends `ttl` after its last renewal. Only [Lease#keepAlive] renews it.
+    /// Creates a lease that expires `ttl` after its last renewal. The lease is not renewed
+    /// automatically until you call [Lease#keepAlive].
     ///
-    /// @param ttl in whole seconds, from 1 s on; the server may extend it
+    /// @param ttl the time to live in whole seconds, at least 1 s; the server may increase it
     public Answer<Lease> grant(Duration ttl) {
         if (ttl.toSeconds() < 1) {
             throw new IllegalArgumentException("the TTL of a lease must be at least 1 s, not " + ttl);
@@ -75,8 +78,8 @@ public final class Leases {
                 answer -> answer.getHeader().getRevision());
     }
 
-    /// Renews any lease once, and returns its time to live; empty if it has ended.
-    /// [Lease#keepAlive] renews it repeatedly.
+    /// Renews a lease once, by its id. Completes with its time to live, or with an empty result if
+    /// it has ended. Use [Lease#keepAlive] to renew a lease continuously.
     public Answer<Optional<Duration>> renew(long id) {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(id).build();
@@ -112,7 +115,7 @@ public final class Leases {
         return rpc.ask(LeaseGrpc.getLeaseTimeToLiveMethod(), request, RetryMode.READ, Leases::state);
     }
 
-    /// A lease that does not exist has a negative remaining time.
+    /// Converts the response. A negative remaining time means that the lease does not exist.
     private static Optional<LeaseState> state(LeaseTimeToLiveResponse answer) {
         if (answer.getTTL() < 0) {
             return Optional.empty();

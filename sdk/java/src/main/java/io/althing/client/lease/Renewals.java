@@ -18,14 +18,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Renews all leases of one client over one stream. If a renewal waits and the stream stays silent,
-/// the stream is closed, and the next one is opened to another member. A stream with responses for
-/// other leases stays: on a new one, all renewals would wait again, and the last ones for ever.
+/// Renews all leases of one client over a single stream. If a renewal is pending and the stream
+/// delivers no responses at all, this class reconnects to another member. A stream that still
+/// responds for other leases is kept: on a new stream all renewals would queue again, and the last
+/// ones might never be answered.
 final class Renewals {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int DOUBLINGS_MAX = 5;
 
-    /// Most time until the first renewal. Programs that end sooner need no stream.
+    /// The maximum delay before the first renewal. A program that exits sooner never opens a
+    /// stream.
     private static final long FIRST_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int PARTS = 3;
@@ -106,7 +108,8 @@ final class Renewals {
         }
     }
 
-    /// Returns the time until the next check. A new stream renews all leases, so none has to look for it.
+    /// Sends a renewal if one is due, or closes a silent stream. Returns the nanoseconds until the
+    /// next check. A lease need not poll for a new stream, because a new stream renews all leases.
     private long renew(Kept kept, boolean isFirst, long now) {
         long dueInNanos = kept.sentNanos + kept.lease.ttlNanos() / PARTS - now;
         if (kept.isUnderWay) {
@@ -221,7 +224,8 @@ final class Renewals {
             try {
                 ended = stream;
                 stream = null;
-                // Until the pause is over. Renewals that are due in the meantime wait for the new stream.
+                // Prevent reopening until the pause is over. Renewals that become due meanwhile wait for the new
+                // stream.
                 isOpening = true;
                 all.values().forEach(kept -> kept.isUnderWay = false);
                 pause = PAUSE_MIN_NANOS << Math.min(failuresInRow++, DOUBLINGS_MAX);

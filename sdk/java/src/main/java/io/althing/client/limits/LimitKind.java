@@ -7,11 +7,12 @@ import java.util.Map;
 
 /// What can be limited for a user. See docs/operate/access.md.
 public enum LimitKind {
-    /// Requests a second at each member.
+    /// The requests per second at each member.
     REQUESTS_PER_SECOND,
-    /// Bytes of requests and responses a second at each member.
+    /// The bytes of requests and responses per second at each member.
     BYTES_PER_SECOND,
-    /// Bytes of the current keys and values that the user wrote last, in the whole cluster.
+    /// The total size of the current keys and values whose last writer is this user, in the whole
+    /// cluster.
     STORED_BYTES,
     /// Open connections at each member.
     CONNECTIONS,
@@ -23,7 +24,8 @@ public enum LimitKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// Returns the values of the kinds that this version knows, in the order of the kinds.
+    /// Converts a map keyed by label into a map keyed by kind, and drops labels that this version
+    /// does not know.
     static <V> Map<LimitKind, V> known(Map<String, V> byLabel) {
         Map<LimitKind, V> known = new EnumMap<>(LimitKind.class);
         for (LimitKind kind : values()) {

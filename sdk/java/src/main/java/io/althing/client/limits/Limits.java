@@ -12,20 +12,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The limits of users and roles. For a user, its own value is in force, else the greatest that one of
-/// its roles sets. With authentication enabled, all methods need the role `root`, whose users have no
-/// limits. [io.althing.client.admin.Maintenance#activity()] shows the use. See docs/operate/access.md.
+/// Manages the resource limits of users and roles. A limit that is set for a user takes precedence.
+/// Otherwise the greatest limit among the user's roles applies. Users with the role `root` have no
+/// limits, and with authentication enabled only they can call these methods.
+/// [io.althing.client.admin.Maintenance#activity()] shows the current usage. See
+/// docs/operate/access.md.
 public final class Limits {
     /// The value that removes a limit.
     public static final long REMOVED = 0;
 
-    /// The value that lifts the limit of a role for a user, or for the users of another role.
+    /// The value that means "no limit". Unlike [#REMOVED], it overrides limits that a user would
+    /// get from other roles.
     public static final long UNLIMITED = -1;
 
     /// The limits of a user or a role.
     ///
-    /// @param own those that are set for it
-    /// @param inForce of a user: with those of its roles; empty for a role
+    /// @param own the limits that are set directly for this user or role
+    /// @param inForce a user's effective limits, including those from roles; empty for a role
     public record Entry(String name, boolean isRole, Map<LimitKind, Long> own, Map<LimitKind, Long> inForce) {}
 
     private final Rpc rpc;
@@ -42,7 +45,8 @@ public final class Limits {
         return set(SetLimitsRequest.newBuilder().setUser(user), limits);
     }
 
-    /// As [#setForUser], for a role. Each user with the role has these limits by itself.
+    /// Changes some limits of a role, like [#setForUser]. The limits apply to each user of the role
+    /// separately.
     public Answer<Long> setForRole(String role, Map<LimitKind, Long> limits) {
         return set(SetLimitsRequest.newBuilder().setRole(role), limits);
     }
@@ -52,7 +56,8 @@ public final class Limits {
         return rpc.ask(LimitsGrpc.getSetMethod(), request.build(), RetryMode.WRITE, SetLimitsResponse::getRevision);
     }
 
-    /// Returns the roles and then the users that have limits, each by name.
+    /// Returns all roles that have limits, followed by all users that have limits. Each group is
+    /// sorted by name.
     public Answer<List<Entry>> list() {
         return rpc.ask(
                 LimitsGrpc.getListMethod(),

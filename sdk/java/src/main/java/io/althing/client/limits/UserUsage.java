@@ -3,14 +3,14 @@ package io.althing.client.limits;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What one user uses at one member.
+/// One user's resource usage at one member.
 public record UserUsage(String user, Map<LimitKind, Use> limits) {
-    /// Rates and counts cover the last 10 to 20 seconds. Those of [LimitKind#STORED_BYTES] are of the whole
-    /// cluster.
+    /// The usage of one limited resource. Rates and counts cover the last 10 to 20 seconds. For
+    /// [LimitKind#STORED_BYTES], the values apply to the whole cluster.
     ///
-    /// @param max the limit in force; 0 for none
-    /// @param delayed how often the limit has delayed the user
-    /// @param refused how often the limit has refused the user
+    /// @param max the effective limit; 0 if there is none
+    /// @param delayed how many times the limit has delayed the user
+    /// @param refused how many times the limit has rejected the user's requests
     public record Use(long used, long max, long delayed, long refused) {}
 
     /// Converts the message of the native API.

@@ -1,4 +1,4 @@
-/// Limits of users and roles, and how much users use of them.
+/// Resource limits of users and roles, and each user's current usage.
 @NullMarked
 package io.althing.client.limits;
 

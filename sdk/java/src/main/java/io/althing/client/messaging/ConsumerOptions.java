@@ -2,18 +2,23 @@ package io.althing.client.messaging;
 
 import java.time.Duration;
 
-/// How a consumer gets messages. Immutable.
+/// The options of a message consumer. Immutable.
 ///
-/// @param group the consumers of a group share the messages of a topic
-/// @param filter tags, such as `paid || cancelled`; empty for all. It counts for the whole group.
-///     While other consumers want messages that it leaves out, this one gets none and logs why
-/// @param concurrency how many messages are processed at the same time. While handlers are fast, the consumer
-///     prefetches further ones: as many as they finish in 100 ms, at most 4,000. It gives them back to the group
-///     when one has waited for a second, or for a tenth of `processingTime` if that is less
-/// @param maxBytes of the bodies of messages that are being processed or wait for it in this program
-/// @param processingTime a message whose handler takes longer can be delivered to another consumer, too; at
-///     most a day
+/// @param group the consumer group, whose consumers divide the topic's messages among themselves
+/// @param filter the tags to receive, such as `paid || cancelled`; empty for all. The filter
+///     applies to the whole group. If it excludes messages that other consumers of the group want,
+///     this consumer receives nothing and logs the reason.
+/// @param concurrency how many messages are processed at the same time. The consumer also
+///     prefetches as many messages as its handlers finish in 100 ms, at most 4,000. It returns the
+///     prefetched messages to the group if one of them has waited for a second, or for a tenth of
+///     `processingTime` if that is less.
+/// @param maxBytes the maximum total size of the message bodies that this consumer is processing or
+///     has prefetched
+/// @param processingTime the time after which an unacknowledged message can be redelivered to
+///     another consumer; at most a day
 public record ConsumerOptions(String group, String filter, int concurrency, long maxBytes, Duration processingTime) {
+    /// Validates the options.
+    ///
     /// @throws IllegalArgumentException if a number is not positive
     public ConsumerOptions {
         if (concurrency < 1 || maxBytes < 1 || processingTime.isNegative() || processingTime.isZero()) {
@@ -22,7 +27,8 @@ public record ConsumerOptions(String group, String filter, int concurrency, long
         }
     }
 
-    /// For 16 messages at a time, 16 MiB and 5 minutes.
+    /// Returns options with no filter, a concurrency of 16, a limit of 16 MiB and a processing time
+    /// of 5 minutes.
     public static ConsumerOptions of(String group) {
         return new ConsumerOptions(group, "", 16, 16 << 20, Duration.ofMinutes(5));
     }

@@ -6,15 +6,13 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/// Decides how many messages a consumer asks for, and when their handlers begin.
+/// Decides how many messages a consumer requests, and when their handlers start. Not thread-safe.
 ///
-/// Credit needs some round trips to become messages again. So besides one message for each handler, the consumer
-/// prefetches as many as its handlers finish in a tenth of [#waitNanosMax]. That number moves by one with each
-/// finished message, so it can double with each round trip.
+/// A requested message arrives only after some round trips. To keep the handlers busy, the consumer
+/// therefore prefetches as many extra messages as they finish in a tenth of [#waitNanosMax]. The
+/// prefetch count changes by one with each finished message, so it can double with each round trip.
 ///
-/// Not thread-safe.
-///
-/// @param <M> type of the messages
+/// @param <M> the type of the messages
 final class ConsumerWindow<M> {
     private static final int PREFETCH_MAX = 4_000;
     private static final Duration WAIT_MAX = Duration.ofSeconds(1);
@@ -41,7 +39,7 @@ final class ConsumerWindow<M> {
         this.waitNanosMax = (tenth.compareTo(WAIT_MAX) < 0 ? tenth : WAIT_MAX).toNanos();
     }
 
-    /// A message that has waited so long for a handler is overdue: other consumers have to get it.
+    /// Returns how long a message may wait for a handler before it must be returned to the group.
     long waitNanosMax() {
         return waitNanosMax;
     }
@@ -67,7 +65,7 @@ final class ConsumerWindow<M> {
     }
 
     void add(M message, long nowNanos) {
-        // It may have been in transit at a reset.
+        // The credit can be 0 if the message was in transit during a reset.
         credit = Math.max(0, credit - 1);
         waiting.add(new Waiting<>(message, nowNanos));
     }
@@ -82,10 +80,11 @@ final class ConsumerWindow<M> {
         return waiting.remove().message();
     }
 
-    /// A handler has returned.
+    /// Records that a handler has returned, and adjusts the prefetch count.
     ///
-    /// @param earnsCredit false for a repeated message: it may have ended the last consumer, and all that are
-    ///     prefetched with it would lose an attempt again. Also false if the group has no second attempt
+    /// @param earnsCredit whether the prefetch count may grow. Pass false for a redelivered
+    ///     message: it may have crashed the last consumer, and another crash would cost all
+    ///     prefetched messages an attempt. Also pass false if the group allows only one attempt.
     void finished(long durationNanos, boolean earnsCredit) {
         running--;
         meanNanos = Double.isNaN(meanNanos) ? durationNanos : meanNanos + WEIGHT * (durationNanos - meanNanos);
@@ -97,7 +96,8 @@ final class ConsumerWindow<M> {
         }
     }
 
-    /// A message was started but not processed, which says nothing about the handler.
+    /// Frees the slot of a message that was started but not processed. The mean duration is not
+    /// updated.
     void skipped() {
         running--;
     }
@@ -108,9 +108,10 @@ final class ConsumerWindow<M> {
         return oldest == null ? Long.MAX_VALUE : waitNanosMax - (nowNanos - oldest.arrivedNanos());
     }
 
-    /// Begins again without prefetch. The caller withdraws the credit at the cluster.
+    /// Drops the waiting messages and resets prefetch and credit to zero. The caller must withdraw
+    /// the credit at the cluster.
     ///
-    /// @return the messages that waited, to be given back
+    /// @return the dropped messages, which the caller must return to the group
     List<M> reset() {
         List<M> messages = waiting.stream().map(Waiting::message).toList();
         waiting.clear();

@@ -2,15 +2,19 @@ package io.althing.client.messaging;
 
 import java.time.Duration;
 
-/// A consumer group as its operator defines it. Immutable.
+/// The settings of a consumer group. Immutable.
 ///
-/// @param isOrdered whether messages with the same order key are delivered one after the other: the next
-///     one once the last is acknowledged
-/// @param maxAttempts after so many deliveries without acknowledgement a message goes to the topic
-///     `NAME.dead-letters`
-/// @param firstDelay until a rejected message is delivered again; each further delay is twice as long
+/// @param isOrdered whether messages with the same order key are delivered one at a time, each only
+///     after the previous one is acknowledged
+/// @param maxAttempts the number of unacknowledged deliveries after which a message moves to the
+///     topic `NAME.dead-letters`
+/// @param firstDelay the delay before a rejected message is first redelivered; it doubles with each
+///     further attempt, up to `maxDelay`
 public record GroupSettings(String name, boolean isOrdered, int maxAttempts, Duration firstDelay, Duration maxDelay) {
-    /// @throws IllegalArgumentException if `maxAttempts` is not positive, or a delay is less than 1 ms
+    /// Validates the settings.
+    ///
+    /// @throws IllegalArgumentException if `maxAttempts` is not positive, or a delay is less than 1
+    ///     ms
     public GroupSettings {
         // The API would read 0 as its default.
         if (maxAttempts < 1 || firstDelay.toMillis() < 1 || maxDelay.toMillis() < 1) {
@@ -20,7 +24,8 @@ public record GroupSettings(String name, boolean isOrdered, int maxAttempts, Dur
         }
     }
 
-    /// As a group that begins to exist with its first consumer.
+    /// Returns the default settings, which a group also gets when its first consumer creates it:
+    /// unordered, 16 attempts, and delays from 1 second to 10 minutes.
     public static GroupSettings of(String name) {
         return new GroupSettings(name, false, 16, Duration.ofSeconds(1), Duration.ofMinutes(10));
     }

@@ -16,10 +16,10 @@ public final class MessageConsumer implements AutoCloseable {
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /// The cluster refuses a longer time.
+    /// The longest processing time that the cluster accepts.
     private static final Duration EXPIRY_MAX = Duration.ofDays(1);
 
-    /// @param connection see [MessageStream#connection]
+    /// A message with the number of the [connection][MessageStream#connection] on which it arrived.
     private record Delivered(ReceivedMessage message, long connection) {}
 
     private final Rpc rpc;
@@ -42,7 +42,7 @@ public final class MessageConsumer implements AutoCloseable {
         this.handler = handler;
         this.onClose = onClose;
         this.window = new ConsumerWindow<>(options.concurrency(), options.processingTime());
-        // The wait in this program does not shorten the time of the handler.
+        // Add the time that a message may wait locally, so that the handler gets its full processing time.
         Duration expiry = options.processingTime().plusNanos(window.waitNanosMax());
         this.stream = new MessageStream(
                 rpc,
@@ -72,7 +72,8 @@ public final class MessageConsumer implements AutoCloseable {
         startHandlers();
     }
 
-    /// One thread at a time starts handlers, so an executor that runs them directly causes no recursion.
+    /// Starts handlers for waiting messages. Only one thread does so at a time, which prevents
+    /// recursion if the executor runs tasks directly.
     private void startHandlers() {
         Delivered next = next(false);
         try {
@@ -90,7 +91,10 @@ public final class MessageConsumer implements AutoCloseable {
         }
     }
 
-    /// @param isStarter whether this thread got the last message, too
+    /// Returns the next message to start, or null if there is none or another thread is starting
+    /// handlers.
+    ///
+    /// @param isStarter whether this thread is already the one that starts handlers
     private @Nullable Delivered next(boolean isStarter) {
         lock.lock();
         try {
@@ -127,18 +131,23 @@ public final class MessageConsumer implements AutoCloseable {
         }
     }
 
-    /// The credit goes first, or the messages would return to this consumer.
+    /// Returns the prefetched messages to the group. The credit is withdrawn first, because
+    /// otherwise the cluster would send them straight back.
     private void giveBackWaiting() {
         stream.withdrawCredit();
         window.reset().forEach(each -> stream.giveBack(each.message(), each.connection()));
         stream.flush();
     }
 
-    /// @param queuedNanos a busy executor counts as a slow handler
+    /// Runs the handler and settles the message.
+    ///
+    /// @param queuedNanos when the task was submitted. The duration is measured from then, so a
+    ///     busy executor counts as a slow handler.
     private void process(Delivered delivered, long queuedNanos) {
         ReceivedMessage message = delivered.message();
         if (delivered.connection() != stream.connection()) {
-            // The cluster delivers it again, and after that the next one with its order key.
+            // The connection was lost, so the cluster will redeliver this message. Processing it now could break
+            // the order.
             end(message, () -> {
                 window.skipped();
                 stream.giveBack(message, delivered.connection());
@@ -182,14 +191,14 @@ public final class MessageConsumer implements AutoCloseable {
         startHandlers();
     }
 
-    /// Returns whether the cluster sends messages to this program.
+    /// Returns whether the consumer is currently connected to a member.
     public boolean isConnected() {
         return stream.isConnected();
     }
 
-    /// Accepts no further messages, gives back those that no handler has begun, and waits up to 30 s for those that
-    /// are being processed, and up to 6 s for those in transit. The cluster delivers what is left to other
-    /// consumers.
+    /// Stops the consumer, and returns prefetched messages to the group. Blocks for up to 30 s
+    /// until running handlers finish, and then for up to 6 s until messages in transit are
+    /// returned. The cluster redelivers any remaining messages to other consumers.
     @Override
     public void close() {
         boolean isInterrupted = false;
@@ -209,7 +218,7 @@ public final class MessageConsumer implements AutoCloseable {
             lock.unlock();
         }
         try {
-            // First the messages in transit arrive and are given back, and then the member learns of that.
+            // The first round returns the messages in transit. The second waits until the member has received them.
             for (int round = 0; round < 2 && !isInterrupted; round++) {
                 stream.drain(DRAIN_NANOS);
             }

@@ -3,9 +3,11 @@ package io.althing.client.messaging;
 /// Processes messages. May block.
 @FunctionalInterface
 public interface MessageHandler {
-    /// The message is acknowledged when this returns. After an exception it is delivered again later; after
-    /// the last attempt of its group it becomes a dead letter.
+    /// Processes one message. If this method returns, the message is acknowledged. If it throws,
+    /// the message is redelivered later, or becomes a dead letter after the last attempt that its
+    /// group allows.
     ///
-    /// A message can arrive more than once: when its acknowledgement is lost, or takes too long.
+    /// A message can also arrive again if its acknowledgement is lost or late, so the handler
+    /// should be idempotent.
     void handle(ReceivedMessage message) throws Exception;
 }

@@ -82,7 +82,7 @@ final class MessagePublisher implements Flow.Publisher<ReceivedMessage> {
         @Override
         public void cancel() {
             isCancelled = true;
-            // After the acknowledgement of the message that the subscriber may be processing.
+            // Close on the executor, so that a message that is being processed is acknowledged first.
             executor.execute(stream::close);
         }
     }

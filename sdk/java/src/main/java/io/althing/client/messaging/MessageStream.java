@@ -15,13 +15,15 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/// Receives messages while there is credit for them, and reports what came of them. After a failure it
-/// continues at another member; the cluster has delivered what was left to others then.
+/// The stream over which a consumer grants credit, receives messages and reports their outcomes.
+/// After a failure it reconnects to another member, and the cluster redelivers the messages that
+/// were not settled.
 final class MessageStream implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MessageStream.class.getName());
     static final long DELAY_OF_GROUP = -1;
 
-    /// How long a settlement waits for others to share a request and a log entry with.
+    /// How long a settlement is delayed, so that it can be batched with others into one request and
+    /// log entry.
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final Rpc rpc;
@@ -34,7 +36,8 @@ final class MessageStream implements AutoCloseable {
     /// Guards the fields below, and the sending side of the stream.
     private final ReentrantLock lock = new ReentrantLock();
 
-    /// The credit, with what is unsent: the next member is told all of it in its first request.
+    /// The total credit in messages, including credit not yet sent. After a reconnect, the first
+    /// request sends all of it.
     private long messages;
 
     private long bytes;
@@ -48,16 +51,19 @@ final class MessageStream implements AutoCloseable {
     private volatile boolean hasOneAttempt;
     private boolean isClosed;
 
-    /// Grows when a connection ends: handles are those of one connection.
+    /// The number of the current connection, which increases when a connection ends. A message's
+    /// handle is valid only on its own connection.
     private long connection;
 
     private boolean isConnected;
 
-    /// Why the cluster refused the last connection, if it did: for a missing topic it does so until there is
-    /// one, and the log needs to say it once.
+    /// Why the cluster rejected the last connection; empty if it did not. It is kept so that a
+    /// repeated reason, such as a missing topic, is logged as a warning only once.
     private String refusal = "";
 
-    /// @param receiver called on a network thread: it must not block
+    /// Creates a stream that is not started yet.
+    ///
+    /// @param receiver receives each batch of messages on a network thread, and must not block
     MessageStream(Rpc rpc, String topic, ConsumerOptions options, Consumer<List<ReceivedMessage>> receiver) {
         this.rpc = rpc;
         this.meter = rpc.meter();
@@ -77,10 +83,10 @@ final class MessageStream implements AutoCloseable {
         requestSoon(count, 0);
     }
 
-    /// Lets the cluster send more messages. That and the settlements wait a moment for further ones, as long as the
-    /// cluster has most of the credit.
+    /// Grants credit for more messages. The credit and pending settlements are batched for a
+    /// moment, unless the cluster is running low on credit.
     ///
-    /// @param window how many messages the consumer has or asks for in all
+    /// @param window the total number of messages that the consumer holds or has requested
     void requestSoon(long count, long window) {
         lock.lock();
         try {
@@ -121,13 +127,15 @@ final class MessageStream implements AutoCloseable {
         }
     }
 
-    /// Whether the group delivers no message again, as far as the last messages have told.
+    /// Returns whether the group allows only one delivery attempt, according to the last response
+    /// with messages.
     boolean hasOneAttempt() {
         return hasOneAttempt;
     }
 
-    /// Withdraws the credit, and waits until the member has all settlements and the receiver all messages in transit.
-    /// Returns earlier if the connection ends, or after this time.
+    /// Withdraws the credit, and waits until the member has received all settlements and all
+    /// messages in transit have arrived. Returns earlier if the connection ends or `nanos` have
+    /// passed.
     void drain(long nanos) throws InterruptedException {
         lock.lock();
         try {
@@ -155,7 +163,7 @@ final class MessageStream implements AutoCloseable {
         }
     }
 
-    /// To be called with the lock, once others use this.
+    /// Adjusts the credit. Except in the constructor, the caller must hold the lock.
     private void addCredit(long moreMessages, long moreBytes) {
         if (!isClosed) {
             messages += moreMessages;
@@ -164,9 +172,10 @@ final class MessageStream implements AutoCloseable {
         }
     }
 
-    /// Notes the end of a message, which gives back the credit for its size. A request or [#flush] has to follow.
+    /// Records the outcome of a message, and restores the byte credit that it used. The caller must
+    /// then request more messages or call [#flush].
     ///
-    /// @param from [#connection] when it came
+    /// @param from the [#connection] on which the message arrived
     /// @param startNanos when its processing began
     void settle(ReceivedMessage message, long from, Settlement.Outcome outcome, long startNanos) {
         CallMeter.Result result =
@@ -175,10 +184,10 @@ final class MessageStream implements AutoCloseable {
         settle(message, from, outcome);
     }
 
-    /// Notes that a message was not processed, so that another consumer gets it at once. A request or [#flush] has
-    /// to follow.
+    /// Records that a message was not processed, so that another consumer gets it at once. The
+    /// caller must then request more messages or call [#flush].
     ///
-    /// @param from [#connection] when it came
+    /// @param from the [#connection] on which the message arrived
     void giveBack(ReceivedMessage message, long from) {
         settle(message, from, Settlement.Outcome.GIVEN_BACK);
     }
@@ -263,7 +272,7 @@ final class MessageStream implements AutoCloseable {
             }
             lock.lock();
             try {
-                // They may have been in transit when their credit was withdrawn.
+                // The messages can exceed the credit if they were in transit when it was withdrawn.
                 addCredit(-Math.min(messages, received.size()), -sizeBytes);
                 if (response.getConfirmedWithdrawals() > 0) {
                     unconfirmed -= response.getConfirmedWithdrawals();
@@ -298,7 +307,7 @@ final class MessageStream implements AutoCloseable {
                             + "' now, and tries again with longer and longer pauses: " + why.getMessage());
         }
 
-        /// Returns whether that is new.
+        /// Remembers why the connection was rejected, and returns whether the reason has changed.
         private boolean refusedFor(String why) {
             lock.lock();
             try {

@@ -22,8 +22,8 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Creates, shows and changes topics and consumer groups, for operators and their tools. Programs use
-/// [Topic]. Changes return the revision.
+/// Lets operators and their tools create, inspect and change topics and consumer groups.
+/// Applications use [Topic]. Methods that make a change complete with its revision.
 public final class MessagingAdmin {
     private final Rpc rpc;
 
@@ -31,10 +31,11 @@ public final class MessagingAdmin {
         this.rpc = rpc;
     }
 
-    /// A topic with what it keeps.
+    /// The state of a topic.
     ///
-    /// @param groups that have read the topic
-    /// @param createRevision changes if the topic is deleted and created again: its offsets begin at 0 then
+    /// @param groups the consumer groups that have read the topic
+    /// @param createRevision the revision at which the topic was created. It changes if the topic
+    ///     is deleted and recreated, and the offsets then restart at 0.
     public record TopicState(
             TopicSettings settings, List<QueueState> queues, List<SubscriptionState> groups, long createRevision) {
         /// Returns the number of messages that the topic keeps.
@@ -58,18 +59,20 @@ public final class MessagingAdmin {
         }
     }
 
-    /// A queue of a topic.
+    /// The state of one of a topic's queues.
     ///
-    /// @param queue its number, from 0
-    /// @param firstOffset of the oldest message that is kept
-    /// @param nextOffset of the next message that is sent
+    /// @param queue the queue's number, starting at 0
+    /// @param firstOffset the offset of the oldest retained message
+    /// @param nextOffset the offset that the next published message will get
     public record QueueState(int queue, long firstOffset, long nextOffset, long sizeBytes) {
         static QueueState of(QueueDescription wire) {
             return new QueueState(wire.getQueue(), wire.getFirstOffset(), wire.getNextOffset(), wire.getSizeBytes());
         }
     }
 
-    /// @param topics that the group has read
+    /// The state of a consumer group.
+    ///
+    /// @param topics the group's subscription to each topic that it has read
     public record GroupState(GroupSettings settings, List<SubscriptionState> topics, long deadLetters) {
         static GroupState of(GroupDescription wire) {
             return new GroupState(
@@ -79,25 +82,27 @@ public final class MessagingAdmin {
         }
     }
 
-    /// What a request to create a topic or a group did.
+    /// The result of creating a topic or a group.
     ///
-    /// @param isNew false if it existed with the same settings, also if the client had to repeat its request
+    /// @param isNew false if it already existed with the same settings, which can also happen when
+    ///     the client retries its own request
     public record Creation(long revision, boolean isNew) {
         static Creation of(MessagingChangeResponse wire) {
             return new Creation(wire.getRevision(), wire.getCreated());
         }
     }
 
-    /// A part of a list.
+    /// One page of a list.
     ///
-    /// @param next continues the list; empty at its end
+    /// @param next the token of the next page; empty on the last page
     public record Page<T>(List<T> all, String next) {}
 
     private <Q> Answer<Long> change(MethodDescriptor<Q, MessagingChangeResponse> method, Q request) {
         return rpc.ask(method, request, RetryMode.DEDUPLICATED, MessagingChangeResponse::getRevision);
     }
 
-    /// Fails with [io.althing.client.error.RefusedException] if it exists with other settings.
+    /// Creates a topic. Fails with [io.althing.client.error.RefusedException] if the topic already
+    /// exists with other settings.
     public Answer<Creation> create(TopicSettings topic) {
         return save(topic, true).map(Creation::of);
     }
@@ -122,7 +127,9 @@ public final class MessagingAdmin {
                 DeleteTopicRequest.newBuilder().setTopic(name).build());
     }
 
-    /// @param page `next` of the last page; empty to begin
+    /// Returns one page of the topics.
+    ///
+    /// @param page [Page#next()] of the previous page; empty for the first page
     public Answer<Page<TopicState>> topics(String page) {
         ListTopicsRequest request = ListTopicsRequest.newBuilder().setPage(page).build();
         return rpc.ask(
@@ -143,7 +150,8 @@ public final class MessagingAdmin {
                 found -> TopicState.of(found.getTopics(0)));
     }
 
-    /// Fails with [io.althing.client.error.RefusedException] if it exists with other settings.
+    /// Creates a consumer group. Fails with [io.althing.client.error.RefusedException] if the group
+    /// already exists with other settings.
     public Answer<Creation> create(GroupSettings group) {
         return save(group, true).map(Creation::of);
     }
@@ -168,7 +176,9 @@ public final class MessagingAdmin {
                 DeleteGroupRequest.newBuilder().setGroup(name).build());
     }
 
-    /// @param page `next` of the last page; empty to begin
+    /// Returns one page of the consumer groups.
+    ///
+    /// @param page [Page#next()] of the previous page; empty for the first page
     public Answer<Page<GroupState>> groups(String page) {
         ListGroupsRequest request = ListGroupsRequest.newBuilder().setPage(page).build();
         return rpc.ask(
@@ -189,10 +199,11 @@ public final class MessagingAdmin {
                 found -> GroupState.of(found.getGroups(0)));
     }
 
-    /// Lets a group continue at the first message that is not older than this. What was delivered to its
-    /// consumers is forgotten.
+    /// Moves a group's position in a topic to the first message that is not older than `time`. The
+    /// cluster forgets what it has delivered to the group's consumers.
     ///
-    /// @param time null for messages to come; [Instant#EPOCH] for all that are kept
+    /// @param time null to skip all existing messages; [Instant#EPOCH] to read all retained
+    ///     messages
     public Answer<Long> seek(String topic, String group, @Nullable Instant time) {
         SeekRequest request = SeekRequest.newBuilder()
                 .setTopic(topic)
@@ -202,9 +213,11 @@ public final class MessagingAdmin {
         return change(MessagingGrpc.getSeekMethod(), request);
     }
 
-    /// Lets a group continue at offsets. Completes with the revision; refused if the group does not exist.
+    /// Moves a group's position in a topic to the given offsets, and completes with the revision.
+    /// Fails if the group does not exist.
     ///
-    /// @param offsets of the queues 0, 1 and so on, at least one; one beyond the end of its queue is the end
+    /// @param offsets the offsets for queue 0, queue 1 and so on; at least one. An offset beyond
+    ///     the end of its queue means the end.
     public Answer<Long> seekOffsets(String topic, String group, List<Long> offsets) {
         SeekRequest.Builder request = SeekRequest.newBuilder().setTopic(topic).setGroup(group);
         for (int queue = 0; queue < offsets.size(); queue++) {
@@ -213,10 +226,11 @@ public final class MessagingAdmin {
         return change(MessagingGrpc.getSeekMethod(), request.build());
     }
 
-    /// Delivers dead letters to their group again.
+    /// Redelivers a group's dead letters, which are the messages that used up all their delivery
+    /// attempts.
     ///
-    /// @param topic that they were sent to
-    /// @return how many there were
+    /// @param topic the topic to which the messages were originally sent
+    /// @return the number of replayed messages
     public Answer<Integer> replayDeadLetters(String topic, String group) {
         return replay(topic, group, 0, 0);
     }

@@ -15,16 +15,17 @@ import org.jspecify.annotations.Nullable;
 /// NewMessage.of("{\"order\": 17}").orderKey("customer-4").tag("paid")
 /// ```
 ///
-/// The cluster refuses bodies of more than 1,000,000 bytes, more than 128 properties, and other texts of
-/// more than 128 characters.
+/// The cluster rejects a message with a body of more than 1,000,000 bytes, more than 128
+/// properties, or other texts of more than 128 characters.
 ///
-/// @param body must not be changed afterwards
-/// @param id to recognise the message; may be empty
-/// @param orderKey consumer groups that are ordered get messages with the same one in their order; empty
-///     for none
-/// @param tag for filters; may be empty
-/// @param keys by which people find the message, such as an order number
-/// @param sentAt for a copy of an earlier message; null for the time of the request
+/// @param body the payload, which is not copied and must not be changed afterwards
+/// @param id an identifier that the sender chooses; may be empty
+/// @param orderKey ordered consumer groups receive messages with the same order key in sequence;
+///     empty for none
+/// @param tag the value that consumers' filters match; may be empty
+/// @param keys search terms by which people can find the message, such as an order number
+/// @param sentAt the original send time, when copying an earlier message; null to use the current
+///     time
 public record NewMessage(
         byte[] body,
         String id,

@@ -14,23 +14,26 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/// Joins calls of [Topic#publish] into one request, since most of the cost of a small message is that of its request.
+/// Batches calls of [Topic#publish] into one request, because for small messages most of the cost
+/// is per request.
 ///
-/// A call is sent at once if no request for its topic is under way. Otherwise it waits for a response, for a full
-/// batch or for the timer, whichever comes first. Requests are sent in the order of the calls.
+/// A call is sent immediately if no request for its topic is in flight. Otherwise it waits until a
+/// response arrives, the batch is full or a timer fires. Requests are sent in the order of the
+/// calls.
 final class PublishBatches {
-    /// A request is no larger than a user's turn in the log while others write, too, and two fit into an entry
-    /// otherwise.
+    /// The maximum size of a batch. A batch of this size fits into one user's share of a log entry
+    /// while other users are writing too. Without competition, two batches fit into one entry.
     private static final int BYTES_MAX = 60 << 10;
 
-    /// The cluster accepts no more in one request.
+    /// The maximum number of messages that the cluster accepts in one request.
     private static final int MESSAGES_MAX = 1_000;
 
     interface Sender {
-        /// Sends one request, and does not block.
+        /// Sends one request without blocking.
         ///
-        /// @param repeated called before an attempt that follows one with an unknown outcome
-        /// @return the offsets, or none; fails with an `AlthingException`
+        /// @param repeated called before a retry whose previous attempt had an unknown outcome
+        /// @return a future of the messages' offsets, which may be empty; it fails with an
+        ///     `AlthingException`
         CompletableFuture<List<Long>> send(String topic, List<TopicMessage> messages, Runnable repeated);
     }
 
@@ -43,7 +46,7 @@ final class PublishBatches {
         volatile boolean isRepeated;
     }
 
-    /// Exists while a topic has requests under way.
+    /// The batching state of one topic. It exists only while the topic has requests in flight.
     private static final class Lane {
         Batch open = new Batch();
         int underWay;
@@ -52,21 +55,24 @@ final class PublishBatches {
     private final Sender sender;
     private final Executor timer;
 
-    /// Guards the lanes. Requests are sent with it, which keeps their order.
+    /// Guards the lanes. Requests are sent while this lock is held, which keeps them in order.
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Map<String, Lane> lanes = new HashMap<>();
 
-    /// @param timer runs a task after the longest time that a call may wait
+    /// Creates the batcher.
+    ///
+    /// @param timer runs a task after the longest time that a call may wait for its batch
     PublishBatches(Sender sender, Executor timer) {
         this.sender = sender;
         this.timer = timer;
     }
 
-    /// Completes with the offsets of these messages, or with none if the request had to be repeated.
+    /// Publishes messages, possibly batched with those of other calls. Completes with their
+    /// offsets, or with an empty list if the request had to be retried.
     CompletableFuture<List<Long>> publish(String topic, List<TopicMessage> messages) {
         Call call = new Call(messages, new CompletableFuture<>());
-        // The cluster refuses a call without messages only if it is alone.
+        // Send an empty call alone: inside a batch, the cluster would not reject it.
         add(topic, call, messages.isEmpty());
         return call.offsets();
     }
@@ -102,7 +108,8 @@ final class PublishBatches {
         });
     }
 
-    /// Sends the calls that wait, so that a request of another kind does not pass them.
+    /// Sends the waiting calls now, so that another kind of request for this topic cannot overtake
+    /// them.
     void flush(String topic) {
         change(topic, Step::send);
     }
@@ -122,7 +129,8 @@ final class PublishBatches {
         step.afterwards.forEach(Runnable::run);
     }
 
-    /// One change of a lane. What may run the code of callers follows without the lock.
+    /// One change of a lane, made under the lock. Actions that may run callers' code are collected
+    /// in `afterwards` and run after the lock is released.
     private final class Step {
         final String topic;
         final Lane lane;
@@ -173,7 +181,7 @@ final class PublishBatches {
             if (!mayBeOfOneCall) {
                 call.offsets().completeExceptionally(failure);
             } else if (batch.isRepeated) {
-                // The cluster would not recognise the call in another request.
+                // Do not resend the call separately: the cluster could not recognise it as a duplicate.
                 String text = "a request that also had the messages of other calls was refused, and an earlier"
                         + " attempt may have taken effect: " + failure.getMessage();
                 call.offsets().completeExceptionally(new UnknownOutcomeException(text, failure));

@@ -29,7 +29,7 @@ public final class ReceivedMessage {
         return message().getBody().toByteArray();
     }
 
-    /// The body as UTF-8.
+    /// Returns the body decoded as UTF-8.
     public String text() {
         return message().getBody().toString(StandardCharsets.UTF_8);
     }
@@ -38,7 +38,7 @@ public final class ReceivedMessage {
         return message().getBody().size();
     }
 
-    /// Chosen by the sender; may be empty.
+    /// Returns the id that the sender chose, which may be empty.
     public String id() {
         return message().getId();
     }
@@ -59,12 +59,12 @@ public final class ReceivedMessage {
         return message().getPropertiesMap();
     }
 
-    /// By the clock of the sender.
+    /// Returns when the message was sent, by the sender's clock.
     public Instant sentAt() {
         return Instant.ofEpochMilli(message().getBornMillis());
     }
 
-    /// By the clock of the cluster.
+    /// Returns when the message was stored, by the cluster's clock.
     public Instant storedAt() {
         return Instant.ofEpochMilli(wire.getStoredMillis());
     }
@@ -73,17 +73,19 @@ public final class ReceivedMessage {
         return wire.getPosition().getQueue();
     }
 
-    /// In its queue, from 0.
+    /// Returns the message's position in its queue, starting at 0.
     public long offset() {
         return wire.getPosition().getOffset();
     }
 
-    /// How often it was delivered to its group, from 1; 0 if it was only read.
+    /// Returns the number of this delivery to the consumer group, starting at 1. Returns 0 if the
+    /// message was read without a group.
     public int attempt() {
         return wire.getAttempt();
     }
 
-    /// Without acknowledgement it is delivered again then, by the clock of the cluster.
+    /// Returns the time, by the cluster's clock, at which the message is redelivered unless it has
+    /// been acknowledged.
     public Instant expiresAt() {
         return Instant.ofEpochMilli(wire.getExpiresMillis());
     }

@@ -2,9 +2,10 @@ package io.althing.client.messaging;
 
 import java.time.Instant;
 
-/// Names a message that is delivered later, to cancel it.
+/// Identifies a message that is scheduled for later delivery. Pass it to [Topic#cancel] to cancel
+/// the message.
 ///
-/// @param deliverAt by the cluster's time, which differs from the time of day only after the members'
-///     clocks have jumped
-/// @param number unique in the cluster
+/// @param deliverAt the delivery time by the cluster's clock, which differs from real time only
+///     after the members' clocks have jumped
+/// @param number the message's number, which is unique in the cluster
 public record ScheduledMessage(Instant deliverAt, long number) {}

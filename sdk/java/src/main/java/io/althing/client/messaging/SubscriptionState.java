@@ -3,14 +3,14 @@ package io.althing.client.messaging;
 import io.althing.api.v1.SubscriptionDescription;
 import java.util.List;
 
-/// What a consumer group has left of a topic.
+/// The backlog and position of one consumer group in one topic.
 ///
-/// @param waiting messages that were never delivered
-/// @param delivered deliveries without acknowledgement of all their messages
-/// @param retries messages to be delivered again
-/// @param blocked messages behind another one with the same order key
-/// @param consumers requests that wait for messages
-/// @param offsets where the group continues, by queue
+/// @param waiting the number of messages that have never been delivered
+/// @param delivered the number of deliveries that still have unacknowledged messages
+/// @param retries the number of messages that wait for redelivery
+/// @param blocked the number of messages that wait behind another message with the same order key
+/// @param consumers the number of requests that wait for messages
+/// @param offsets for each queue, the offset at which the group continues
 public record SubscriptionState(
         String topic,
         String group,

@@ -50,19 +50,20 @@ public final class Topic {
         return name;
     }
 
-    /// Sends messages: all of them or none, and once even if the request has to be repeated.
+    /// Publishes messages atomically: either all are stored or none. They are stored only once,
+    /// even if the client has to retry.
     ///
-    /// While a request for this topic is under way, the call waits up to 5 ms for its response, and shares the next
-    /// request with other calls. It is not refused because of their messages.
+    /// If another request for this topic is in flight, the call waits up to 5 ms and is batched
+    /// with other calls. An invalid message of another call does not get this call rejected.
     ///
-    /// @param messages 1 to 1,000, together at most 1,000,000 bytes
-    /// @return the offsets, in their order; empty if the request had to be repeated
+    /// @param messages 1 to 1,000 messages, with at most 1,000,000 bytes in total
+    /// @return the messages' offsets, in order; empty if the request had to be retried
     public Answer<List<Long>> publish(NewMessage... messages) {
         List<TopicMessage> wire = Stream.of(messages).map(NewMessage::toWire).toList();
         return new Answer<>(topics.batches().publish(name, wire), rpc().callbacks());
     }
 
-    /// Sends a message that is delivered at a time, at most a year from now.
+    /// Schedules a message for delivery at the given time, which may be at most a year from now.
     public Answer<ScheduledMessage> publishAt(Instant time, NewMessage message) {
         return send(
                 topics.request(name, List.of(message)).toBuilder().setDeliverAtMillis(time.toEpochMilli()),
@@ -71,15 +72,17 @@ public final class Topic {
                         response.getScheduled()));
     }
 
-    /// Sends messages to one queue, in this order. A body can have 4 MiB, if the members' `--max-request-bytes`
-    /// allows that. Completes with their offsets; with none if the request had to be repeated.
+    /// Publishes messages to a specific queue, in the given order. A body can have up to 4 MiB if
+    /// the members' `--max-request-bytes` allows it.
     ///
-    /// @param queue from 0; refused if the topic has no such queue
+    /// @param queue the queue's number, starting at 0; the request fails if the topic has no such
+    ///     queue
+    /// @return the messages' offsets; empty if the request had to be retried
     public Answer<List<Long>> publishTo(int queue, List<NewMessage> messages) {
         return send(topics.request(name, messages).toBuilder().setQueue(queue), Topic::offsets);
     }
 
-    /// Sends a request that no other call shares.
+    /// Sends a request on its own, without batching.
     private <T> Answer<T> send(PublishRequest.Builder builder, Function<PublishResponse, T> result) {
         PublishRequest request = builder.build();
         topics.flush(name);
@@ -95,9 +98,10 @@ public final class Topic {
                 .toList();
     }
 
-    /// Deletes a message before its time.
+    /// Cancels a scheduled message.
     ///
-    /// Fails with [io.althing.client.error.NotFoundException] if it was delivered or cancelled before.
+    /// Fails with [io.althing.client.error.NotFoundException] if the message has already been
+    /// delivered or cancelled.
     public Answer<Long> cancel(ScheduledMessage message) {
         CancelScheduledRequest request = CancelScheduledRequest.newBuilder()
                 .setDeliverAtMillis(message.deliverAt().toEpochMilli())
@@ -110,13 +114,15 @@ public final class Topic {
                         response -> response.getRevision());
     }
 
-    /// Processes the messages of a group in this program until it is closed, up to 16 at the same time.
+    /// Starts a consumer in the given group, which processes up to 16 messages at a time until it
+    /// is closed.
     public MessageConsumer subscribe(String group, MessageHandler handler) {
         return subscribe(ConsumerOptions.of(group), handler);
     }
 
-    /// Processes the messages of a group in this program until it is closed. Returns at once. The group gets
-    /// all messages that the topic still has; see [MessagingAdmin#seek] to begin elsewhere.
+    /// Starts a consumer that passes messages to the handler until it is closed, and returns
+    /// immediately. A new group begins with the oldest message that the topic retains; use
+    /// [MessagingAdmin#seek] to begin elsewhere.
     public MessageConsumer subscribe(ConsumerOptions options, MessageHandler handler) {
         return topics.subscribe(name, options, handler);
     }
@@ -127,12 +133,12 @@ public final class Topic {
         return new MessagePublisher(rpc(), name, options);
     }
 
-    /// Takes messages for a group, and waits for some if there are none. Acknowledge or [#renew] them
-    /// within 30 s.
+    /// Polls for messages as a consumer in the group, and waits if there are none. [#acknowledge]
+    /// or [#renew] the messages within 30 s, or they are redelivered.
     ///
-    /// @param maxMessages 1 to 1,000
-    /// @param wait at most a minute
-    /// @return empty if there were none in time
+    /// @param maxMessages the maximum number of messages, 1 to 1,000
+    /// @param wait how long to wait for a message; at most a minute
+    /// @return the messages; empty on timeout
     public Answer<List<ReceivedMessage>> take(String group, int maxMessages, Duration wait) {
         TakeRequest request = TakeRequest.newBuilder()
                 .setTopic(name)
@@ -149,22 +155,22 @@ public final class Topic {
                         response -> received(response.getMessagesList()));
     }
 
-    /// Acknowledges messages from [#take].
+    /// Acknowledges messages from [#take], so that they are not delivered again.
     ///
-    /// @return how many of them had been taken from this consumer, because it took too long
+    /// @return the number of messages whose processing time had already expired
     public Answer<Integer> acknowledge(String group, List<ReceivedMessage> messages) {
         return settle(group, messages, Settlement.Outcome.ACKNOWLEDGED, MessageStream.DELAY_OF_GROUP);
     }
 
-    /// Gives messages from [#take] back, to be delivered again after the delay of the group.
+    /// Rejects messages from [#take], so that they are redelivered after the group's retry delay.
     public Answer<Integer> reject(String group, List<ReceivedMessage> messages) {
         return settle(group, messages, Settlement.Outcome.REJECTED, MessageStream.DELAY_OF_GROUP);
     }
 
-    /// Gives messages from [#take] back, to be delivered again after a time.
+    /// Rejects messages from [#take], so that they are redelivered after `delay`.
     ///
-    /// @param delay from 0 to a year
-    /// @throws IllegalArgumentException if it is negative
+    /// @param delay the delay, from 0 to a year
+    /// @throws IllegalArgumentException if the delay is negative
     public Answer<Integer> reject(String group, List<ReceivedMessage> messages, Duration delay) {
         if (delay.isNegative()) {
             throw new IllegalArgumentException("a delay cannot be negative: " + delay);
@@ -172,11 +178,12 @@ public final class Topic {
         return settle(group, messages, Settlement.Outcome.REJECTED, delay.toMillis());
     }
 
-    /// Keeps a message from [#take] for longer. Fails with [io.althing.client.error.RefusedException] if its
-    /// time was up before. After an unknown outcome, the message may be delivered again after that time.
+    /// Extends the processing time of a message from [#take]. Fails with
+    /// [io.althing.client.error.RefusedException] if that time has already expired. If the outcome
+    /// of this request is unknown, the message may be redelivered when its time expires.
     ///
-    /// @param time from now, from 1 ms to a day
-    /// @return the message to acknowledge; the old one cannot be used any more
+    /// @param time the new processing time, counted from now; 1 ms to a day
+    /// @return the message to acknowledge in place of the old object, which is no longer valid
     public Answer<ReceivedMessage> renew(String group, ReceivedMessage message, Duration time) {
         ExtendRequest request = ExtendRequest.newBuilder()
                 .setTopic(name)
@@ -206,11 +213,14 @@ public final class Topic {
                         response -> response.getExpiredCount());
     }
 
-    /// Reads a queue from an offset on, without taking the messages from any group.
+    /// Reads messages of a queue from an offset, without affecting any consumer group.
     ///
-    /// @param offset if it was deleted, the result begins with the oldest message that is kept
-    /// @param minBytes waits for so many bytes of bodies, or for `maxMessages`; 0 for one message
-    /// @param wait at most a minute; returns what there is then
+    /// @param offset the first offset to read. If that message was deleted, the result begins with
+    ///     the oldest retained message.
+    /// @param minBytes the call waits until the bodies have this many bytes or there are
+    ///     `maxMessages`; 0 to wait for one message
+    /// @param wait the longest wait, at most a minute; afterwards the available messages are
+    ///     returned
     public Answer<List<ReceivedMessage>> fetch(int queue, long offset, int maxMessages, int minBytes, Duration wait) {
         FetchRequest request = FetchRequest.newBuilder()
                 .setTopic(name)

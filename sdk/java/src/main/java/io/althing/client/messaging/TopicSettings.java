@@ -3,15 +3,16 @@ package io.althing.client.messaging;
 import io.althing.api.v1.TopicType;
 import java.time.Duration;
 
-/// A topic as its operator defines it. Immutable.
+/// The settings of a topic. Immutable.
 ///
 /// @param name 1 to 200 letters, digits and the characters `. _ - % |`
-/// @param queues 1 to 64; cannot be changed. All messages with the same order key are in one queue
-/// @param retention after which messages are deleted, consumed or not
-/// @param retentionBytes the oldest messages are deleted first
-/// @param quotaMessages publishing fails with [io.althing.client.error.QuotaExceededException] after which the
-///     topic would keep more; 0 for no limit
-/// @param quotaBytes the same for the size; at most `retentionBytes`
+/// @param queues the number of queues, 1 to 64, which cannot be changed later. Messages with the
+///     same order key go to the same queue.
+/// @param retention the age at which messages are deleted, whether or not they were consumed
+/// @param retentionBytes the size above which the oldest messages are deleted
+/// @param quotaMessages the maximum number of retained messages; 0 for no limit. Publishing more
+///     fails with [io.althing.client.error.QuotaExceededException].
+/// @param quotaBytes the same kind of limit for the total size; at most `retentionBytes`
 public record TopicSettings(
         String name,
         Type type,
@@ -22,19 +23,23 @@ public record TopicSettings(
         long quotaBytes) {
     /// Which messages a topic accepts.
     public enum Type {
-        /// All.
+        /// Accepts all kinds of messages.
         ANY,
-        /// Without order key, delivered at once.
+        /// Accepts only messages without an order key that are delivered immediately.
         NORMAL,
-        /// With an order key. All groups keep the order.
+        /// Accepts only messages with an order key. All consumer groups receive them in order.
         ORDERED,
-        /// With a delivery time.
+        /// Accepts only messages with a delivery time.
         DELAYED,
-        /// Prepared first. Only for RocketMQ's clients.
+        /// Accepts only messages that are prepared first and committed later. Only RocketMQ clients
+        /// use this type.
         TRANSACTIONAL
     }
 
-    /// @throws IllegalArgumentException if `queues`, `retention` or `retentionBytes` is not positive
+    /// Validates the settings.
+    ///
+    /// @throws IllegalArgumentException if `queues`, `retention` or `retentionBytes` is not
+    ///     positive
     public TopicSettings {
         // The API would read 0 as its default.
         if (queues < 1 || retention.toMillis() < 1 || retentionBytes < 1) {
@@ -44,7 +49,8 @@ public record TopicSettings(
         }
     }
 
-    /// One queue that keeps messages for three days, up to 1 GiB.
+    /// Returns the settings for a topic with one queue that retains messages for three days, up to
+    /// 1 GiB.
     public static TopicSettings of(String name) {
         return new TopicSettings(name, Type.ANY, 1, Duration.ofDays(3), 1 << 30, 0, 0);
     }
@@ -65,8 +71,10 @@ public record TopicSettings(
         return new TopicSettings(name, type, queues, retention, value, quotaMessages, quotaBytes);
     }
 
-    /// @param messages 0 for no limit
-    /// @param bytes 0 for no limit; at most [#retentionBytes()]
+    /// Returns a copy with a quota, above which publishing fails.
+    ///
+    /// @param messages the maximum number of retained messages; 0 for no limit
+    /// @param bytes their maximum total size, at most [#retentionBytes()]; 0 for no limit
     public TopicSettings quota(long messages, long bytes) {
         return new TopicSettings(name, type, queues, retention, retentionBytes, messages, bytes);
     }

@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// What the topics of one client share: the numbers of requests, messages to send, and consumers to close.
+/// The state that all [Topic] handles of one client share: request numbers, batches of unsent
+/// messages, and open consumers.
 public final class Topics implements AutoCloseable {
-    /// The cluster knows only the latest 1,000 requests of a producer. With a new name after fewer ones, no
-    /// request is ever too old.
+    /// The number of requests after which the client switches to a new producer name. The cluster
+    /// remembers only a producer's last 1,000 requests, so with fewer than that it recognises every
+    /// retry.
     private static final int REQUESTS_OF_PRODUCER = 500;
 
     /// How long a call of `publish` waits at most for others to share a request with.
@@ -66,7 +68,8 @@ public final class Topics implements AutoCloseable {
         return offsets;
     }
 
-    /// Sends the calls of `publish` that wait for others, so that a request of another kind does not pass them.
+    /// Sends the batched calls of `publish` now, so that another kind of request for this topic
+    /// cannot overtake them.
     public void flush(String topic) {
         batches.flush(topic);
     }
@@ -90,8 +93,8 @@ public final class Topics implements AutoCloseable {
                 .build();
     }
 
-    /// Not created with the client: to initialise the JDK's random numbers takes a tenth of the time of
-    /// a short program.
+    /// Returns this client's random producer name. It is created lazily, because initialising the
+    /// JDK's random generator takes a tenth of a short program's run time.
     private synchronized String producer() {
         String known = producer;
         if (known == null) {

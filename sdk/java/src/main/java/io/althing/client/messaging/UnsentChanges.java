@@ -7,7 +7,7 @@ import java.util.Map;
 
 /// Collects the settlements and the credit of a consumer for one request. Not thread-safe.
 final class UnsentChanges {
-    /// The cluster accepts no more in one settlement.
+    /// The maximum number of message handles that the cluster accepts in one settlement.
     private static final int HANDLES_MAX = 1_000;
 
     private final Map<Settlement.Outcome, Settlement.Builder> settlements = new EnumMap<>(Settlement.Outcome.class);
@@ -33,7 +33,8 @@ final class UnsentChanges {
         return handles >= HANDLES_MAX;
     }
 
-    /// Whether the cluster lacks a quarter of a consumer's credit, which would soon slow it down.
+    /// Returns whether at least a quarter of the consumer's credit is still unsent, which would
+    /// soon slow down delivery.
     boolean isUrgent(long windowMessages, long windowBytes) {
         return 4 * messages >= windowMessages || 4 * bytes >= windowBytes;
     }

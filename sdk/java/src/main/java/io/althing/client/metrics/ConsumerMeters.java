@@ -16,7 +16,7 @@ final class ConsumerMeters {
     private final Timer lag;
     private final Counter retries;
 
-    /// How much the cluster may send.
+    /// The consumers' credit: how many more messages the cluster may send them.
     private final AtomicLong messages = new AtomicLong();
 
     private final AtomicLong bytes = new AtomicLong();

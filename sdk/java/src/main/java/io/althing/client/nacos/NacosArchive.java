@@ -41,22 +41,24 @@ public final class NacosArchive {
     private static final String FIRST_METADATA = ".meta.yml";
     private static final int FILES_MAX = 10_000;
 
-    /// A file is described by about 12 parts of YAML, or by one line in the first version.
+    /// The maximum number of YAML parser events in the metadata. The description of one file takes
+    /// about 12.
     private static final int YAML_PARTS_MAX = 16 * FILES_MAX;
 
     private static final int YAML_DEPTH_MAX = 8;
 
-    /// The record at the end of a ZIP file without a comment, and where it counts the entries.
+    /// The size of the end record of a ZIP file without a comment. The next constants are its
+    /// signature and the offset of its entry count.
     private static final int END_BYTES = 22;
 
     private static final int END_SIGNATURE = 0x06054b50;
     private static final int END_COUNT_OFFSET = 10;
 
-    /// A file of configuration.
+    /// One configuration file in the archive.
     ///
-    /// @param type such as `yaml`; empty if it is not known
+    /// @param type the file's format, such as `yaml`; empty if unknown
     /// @param app the name of the application; may be empty
-    /// @param description may be empty
+    /// @param description the file's description; may be empty
     public record Entry(String group, String dataId, String content, String type, String app, String description) {
         private String path() {
             return group + "/" + dataId;
@@ -65,10 +67,10 @@ public final class NacosArchive {
 
     private NacosArchive() {}
 
-    /// Returns the files of an archive in either version.
+    /// Extracts the files from an archive in either version of the format.
     ///
-    /// @param bytesMax of all files together
-    /// @throws IllegalArgumentException if the archive is damaged, too large, or not one of Nacos
+    /// @param bytesMax the maximum total size of the extracted files
+    /// @throws IllegalArgumentException if the archive is damaged, too large, or not a Nacos export
     public static List<Entry> unpack(byte[] archive, int bytesMax) {
         Map<String, String> texts = texts(archive, bytesMax);
         String metadata = texts.remove(METADATA);
@@ -109,7 +111,7 @@ public final class NacosArchive {
         return entries;
     }
 
-    /// As in Nacos, the end of the name decides where an archive has no types.
+    /// Derives a file's type from its extension, as Nacos does for archives without types.
     private static String typeOf(String dataId) {
         String end = dataId.substring(dataId.lastIndexOf('.') + 1);
         return end.equals("yml") ? "yaml" : end.matches("properties|yaml|json|toml|xml|html") ? end : "";
@@ -136,7 +138,7 @@ public final class NacosArchive {
         } catch (IOException e) {
             throw refusal("it is damaged (" + e.getMessage() + ")");
         }
-        // The stream takes a damaged header for the end of the archive.
+        // ZipInputStream mistakes a damaged header for the end of the archive, so verify the entry count.
         var bytes = ByteBuffer.wrap(archive).order(ByteOrder.LITTLE_ENDIAN);
         int end = archive.length - END_BYTES;
         if (end < 0 || bytes.getInt(end) != END_SIGNATURE || bytes.getChar(end + END_COUNT_OFFSET) != count) {
@@ -172,8 +174,9 @@ public final class NacosArchive {
         return described;
     }
 
-    /// Two bytes of YAML, which take nearly nothing in an archive, become an object of hundreds.
-    /// An alias becomes a copy of a text of any length.
+    /// Rejects YAML that would use too much memory when loaded. Two bytes of YAML, which compress
+    /// to almost nothing, can become an object of hundreds of bytes, and an alias can copy a text
+    /// of any length.
     private static void checkSize(Iterable<Event> parts) {
         int count = 0;
         int depth = 0;

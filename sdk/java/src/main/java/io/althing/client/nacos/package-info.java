@@ -1,4 +1,4 @@
-/// The files that Nacos exports.
+/// Reads and writes the ZIP archives in which Nacos exports configuration.
 @NullMarked
 package io.althing.client.nacos;
 

@@ -12,10 +12,10 @@ final class PendingAcquire {
     final long wanted;
     long has;
 
-    /// When the oldest of these permits were requested.
+    /// When the oldest of the permits counted in `has` were requested from the cluster.
     long hasSinceNanos;
 
-    /// Ends the wait on timeout, if there is one.
+    /// The task that ends the wait on timeout; null if there is no timeout.
     volatile @Nullable ScheduledTask end;
 
     private final long sinceNanos;

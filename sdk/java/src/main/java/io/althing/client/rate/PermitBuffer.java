@@ -2,13 +2,13 @@ package io.althing.client.rate;
 
 import java.util.ArrayDeque;
 
-/// Permits that were granted in advance and are not used yet, and how many to request next. It has
-/// no clock and is not thread-safe.
+/// Holds permits that were fetched in advance, and decides how many to fetch next. The caller
+/// passes in the time. Not thread-safe.
 ///
-/// Unused permits are dropped soon after their grant. Otherwise clients that were idle could use
-/// all of their permits at one moment. Dropped permits are lost to other clients, so the size of a
-/// request follows the use: it doubles if the last grant was used up, and more was needed, in less
-/// than half of its time; after permits were dropped it falls to the number that was used.
+/// Unused permits expire soon after their grant, because otherwise idle clients could all spend
+/// their permits at the same moment. Expired permits are wasted, so the batch size follows the
+/// demand. It doubles if the last batch was used up in less than half its lifetime and more is
+/// needed. After permits have expired, it shrinks to the number that was used.
 final class PermitBuffer {
     private final long keepNanos;
     private final long stepMax;
@@ -18,7 +18,7 @@ final class PermitBuffer {
     private long lastEndNanos;
     private long count;
 
-    /// The rest of one grant.
+    /// The unused permits of one grant.
     private static final class Piece {
         private final long endNanos;
         private final boolean isOfStep;
@@ -37,7 +37,7 @@ final class PermitBuffer {
         this.stepMax = Math.max(stepMax, 1);
     }
 
-    /// The number of permits to request next.
+    /// Returns the number of permits to request next.
     long step(long nowNanos) {
         if (isLastGone) {
             isLastGone = false;
@@ -47,17 +47,21 @@ final class PermitBuffer {
         return step;
     }
 
-    /// The number of available permits.
+    /// Returns the number of available permits.
     long count() {
         return count;
     }
 
-    /// When the oldest available permits were requested; undefined if there are none.
+    /// Returns when the oldest available permits were requested. The result is meaningless if there
+    /// are none.
     long oldestNanos() {
         return pieces.isEmpty() ? 0 : pieces.getFirst().endNanos - keepNanos;
     }
 
-    /// @param sentNanos when they were requested: they were granted no earlier
+    /// Adds newly granted permits.
+    ///
+    /// @param sentNanos when they were requested, which is the earliest possible time of their
+    ///     grant
     void add(long permits, long sentNanos) {
         if (permits > 0) {
             pieces.addLast(new Piece(permits, sentNanos + keepNanos, true));
@@ -65,9 +69,9 @@ final class PermitBuffer {
         }
     }
 
-    /// Takes back permits of a caller that did not wait for the rest.
+    /// Returns permits to the buffer after their caller has stopped waiting for the remainder.
     ///
-    /// @param sinceNanos when they were requested; before all others in the buffer
+    /// @param sinceNanos when they were requested; they must be older than all others in the buffer
     void addBack(long permits, long sinceNanos) {
         if (permits > 0) {
             pieces.addFirst(new Piece(permits, sinceNanos + keepNanos, false));

@@ -5,8 +5,10 @@ import io.althing.client.rpc.Answer;
 /// Provides the permits of a limiter.
 @FunctionalInterface
 interface PermitSource {
-    /// @param granted from 0 to the requested number
-    /// @param waitNanos time until the next permit; 0 if all were granted
+    /// The response to a request for permits.
+    ///
+    /// @param granted the number of granted permits, from 0 to the requested number
+    /// @param waitNanos the time until the next permit is available; 0 if all were granted
     record Taken(long granted, long waitNanos) {}
 
     Answer<Taken> take(long wanted);

@@ -2,12 +2,13 @@ package io.althing.client.rate;
 
 import java.time.Duration;
 
-/// A rate that all clients share: a number of permits in each period, evenly spread, and a burst
-/// after an idle time.
+/// A rate limit that all clients share. Permits become available evenly over each period, and
+/// unused permits accumulate up to a burst.
 ///
-/// @param permits per period; 1 to 1,000,000,000
-/// @param period 1 ms to 1,000,000 s
-/// @param burst the most permits at one moment after an idle time; 1 to 1,000,000,000
+/// @param permits the number of permits per period, 1 to 1,000,000,000
+/// @param period the length of the period, 1 ms to 1,000,000 s
+/// @param burst the maximum number of permits that are available at once after an idle time, 1 to
+///     1,000,000,000
 public record Rate(long permits, Duration period, long burst) {
     private static final long PERMITS_MAX = 1_000_000_000;
     private static final Duration PERIOD_MAX = Duration.ofSeconds(1_000_000);
@@ -26,27 +27,27 @@ public record Rate(long permits, Duration period, long burst) {
         }
     }
 
-    /// `permits` per period, with a burst of the same size.
+    /// Returns a rate of `permits` per period, with a burst of the same size.
     public static Rate of(long permits, Duration period) {
         return new Rate(permits, period, permits);
     }
 
-    /// `permits` per second, with a burst of the same size.
+    /// Returns a rate of `permits` per second, with a burst of the same size.
     public static Rate perSecond(long permits) {
         return of(permits, Duration.ofSeconds(1));
     }
 
-    /// The same rate with another burst; 1 for an even rate from the first permit on.
+    /// Returns a copy with another burst. A burst of 1 spaces all permits evenly.
     public Rate burst(long other) {
         return new Rate(permits, period, other);
     }
 
-    /// The number of permits in this time.
+    /// Returns the number of permits that become available in this time.
     double in(long nanos) {
         return nanos * (double) permits / period.toNanos();
     }
 
-    /// The time for this number of permits.
+    /// Returns the time in which `count` permits become available.
     long nanosFor(long count) {
         return (long) (count * (double) period.toNanos() / permits);
     }

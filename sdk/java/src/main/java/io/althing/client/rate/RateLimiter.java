@@ -22,7 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A rate limiter that is shared by all clients with the same name.
+/// A rate limiter that is shared by all clients that use the same name.
 ///
 /// ```java
 /// RateLimiter mails = althing.numbers().rateLimiter("mails", Rate.perSecond(100));
@@ -30,23 +30,23 @@ import org.jspecify.annotations.Nullable;
 /// if (!mails.tryAcquire().await()) { … }
 /// ```
 ///
-/// One object per process and name is enough; it is thread-safe. It requests permits **in
-/// advance**: as many as it used recently, but at most those of 200 ms. Callers in one process are
-/// served in order; between processes there is no order.
+/// The limiter is thread-safe, so one object per process and name is enough. It fetches permits
+/// **in advance**: as many as it has recently used, but at most 200 ms worth. Callers in one
+/// process are served in order; there is no order between processes.
 ///
-/// **Guarantee.** Since the first use of the name, all clients together have received at most one
-/// burst plus the permits of the elapsed time. A permit is used within 200 ms of its grant, is kept
-/// for a caller that was already waiting for it, or is dropped. So in any period of time, clients
-/// use at most one burst plus the permits of that period, of the 200 ms before it, and of the time
-/// of one response. The clocks of the members measure the time: see docs/use/coordination.md. A process
-/// that pauses after it received a permit acts late: a rate bounds the number of actions, not their
-/// time.
+/// **Guarantee.** Since the name was first used, all clients together have received at most one
+/// burst plus the permits for the elapsed time. A permit is dropped 200 ms after its grant, unless
+/// it was used or is reserved for a caller that was already waiting. So in any period, clients use
+/// at most one burst plus the permits for that period, for 200 ms more, and for the time of one
+/// response. Time is measured by the members' clocks; see docs/use/coordination.md. A process that
+/// pauses after receiving a permit acts late, so the limiter bounds the number of actions and not
+/// their exact time.
 ///
-/// **Lost permits.** A crash or [#close()] loses the permits that were requested in advance, and a
-/// lost response loses those that it granted. Clients never receive too many.
+/// **Lost permits.** A crash or [#close()] wastes the permits that were fetched in advance, and a
+/// lost response wastes those that it granted. Clients never receive too many.
 ///
-/// Fails with [io.althing.client.error.UnavailableException] if the cluster cannot be reached; the
-/// caller decides whether to continue without a permit.
+/// Requests for permits fail with [io.althing.client.error.UnavailableException] if the cluster
+/// cannot be reached. The caller then decides whether to continue without a permit.
 public final class RateLimiter implements AutoCloseable {
     /// How long unused permits are kept if no caller waits for them.
     static final long KEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -73,7 +73,7 @@ public final class RateLimiter implements AutoCloseable {
     private int missesInRow;
     private boolean isClosed;
 
-    /// Clock, timer and callbacks.
+    /// The clock, the timer and the callback executor that the limiter uses.
     record Scheduling(LongSupplier nanos, DelayedExecutor delayedExecutor, Executor callbacks) {}
 
     @FunctionalInterface
@@ -90,7 +90,8 @@ public final class RateLimiter implements AutoCloseable {
         this.noneBeforeNanos = scheduling.nanos.getAsLong();
     }
 
-    /// Used by [io.althing.client.coordination.Numbers].
+    /// Creates a limiter. Applications use [io.althing.client.coordination.Numbers#rateLimiter]
+    /// instead.
     public static RateLimiter of(Rpc rpc, String name, Rate rate) {
         TakePermitsRequest request = TakePermitsRequest.newBuilder()
                 .setName(name)
@@ -122,8 +123,8 @@ public final class RateLimiter implements AutoCloseable {
                 .map(any -> Duration.ofNanos(scheduling.nanos.getAsLong() - sinceNanos));
     }
 
-    /// Takes a permit if one is available now; completes with whether it was. Sends a request only
-    /// if no permit is here and the cluster may have one.
+    /// Takes a permit if one is available now, and completes with true if it did. A request is sent
+    /// only if no permit is buffered locally and the cluster may have one.
     public Answer<Boolean> tryAcquire() {
         return tryAcquire(1);
     }
@@ -280,8 +281,8 @@ public final class RateLimiter implements AutoCloseable {
         });
     }
 
-    /// Schedules the next request for the remaining callers. The random part spreads the requests
-    /// of different clients.
+    /// Schedules the next request for the callers that still wait. Random jitter spreads out the
+    /// requests of different clients.
     private void rest(long waitNanos) {
         if (waiting.isEmpty()) {
             return;

@@ -1,4 +1,5 @@
-/// Rate limits that all clients share. Permits are requested in groups, not one by one.
+/// Rate limits that all clients share. A client fetches permits from the cluster in batches, so
+/// most acquisitions need no request.
 @NullMarked
 package io.althing.client.rate;
 

@@ -16,11 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The objects of an informer with their indexes. Not thread-safe.
 final class IndexedCopy<T> {
-    /// @param value null if the decoder or an index has failed
+    /// The cached state of one key.
+    ///
+    /// @param value the decoded object; null if the decoder or an index function threw `failure`
     record Entry<T>(
             long modRevision, @Nullable T value, @Nullable RuntimeException failure) {}
 
-    /// The keys by the terms of their objects.
+    /// An inverted index from search terms to the keys of the objects that have them.
     static final class Postings<T> {
         private final Function<T, Collection<String>> terms;
         private final Map<String, TreeSet<Bytes>> keysByTerm = new HashMap<>();
@@ -71,7 +73,7 @@ final class IndexedCopy<T> {
         return index;
     }
 
-    /// Stores the object of a key, or why it has none.
+    /// Decodes and indexes a key's value, and stores the object or the exception that occurred.
     Entry<T> put(KeyValue stored) {
         Bytes key = stored.key();
         remove(key);

@@ -32,7 +32,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A local copy of a range of keys, as objects, that follows their changes. Thread-safe.
+/// A local cache of a range of keys, decoded into objects and kept up to date by a watch.
+/// Thread-safe.
 ///
 /// ```java
 /// Informer<Order> orders = althing.informer(Keys.prefix("orders/"), Order::parse);
@@ -41,10 +42,11 @@ import org.jspecify.annotations.Nullable;
 /// byCustomer.get("ada");   // has order 7
 /// ```
 ///
-/// Each result is the state of the range at one revision, and never older than an earlier result.
-/// While the cluster is away, the copy keeps its last state. If the changes that it has missed were
-/// compacted, it reads the range again. After the cluster has refused it, or after [#close], all
-/// reads throw that [AlthingException]. The objects are shared, and must not be changed.
+/// Each result shows the range at one revision, and is never older than an earlier result. While
+/// the cluster cannot be reached, the cache keeps its last state. If the changes that it missed
+/// have been compacted, it reloads the range. After the cluster has rejected the informer, or after
+/// [#close], all reads throw the [AlthingException] that ended it. The objects are shared and must
+/// not be changed.
 public final class Informer<T> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Informer.class.getName());
     private static final int PAGE_KEYS = 1_000;
@@ -57,14 +59,15 @@ public final class Informer<T> implements AutoCloseable {
         NavigableMap<Bytes, T> get(String term);
     }
 
-    /// Hears of changes after the copy has them. Calls come one at a time, with the informer locked:
-    /// they may read it, and must not block.
+    /// Is notified after the cache has applied a change. Calls never overlap and are made while the
+    /// informer is locked, so they may read the informer but must not block.
     @FunctionalInterface
     public interface Listener<T> {
-        /// An object is absent if its key is, or if its value could not be decoded.
+        /// Called when a key has changed. `previous` or `current` is empty if the key did not exist
+        /// at that time or its value could not be decoded.
         void onChange(Bytes key, Optional<T> previous, Optional<T> current);
 
-        /// The informer was closed, or the cluster has refused it.
+        /// Called when the informer has been closed or the cluster has rejected it.
         default void onEnd(AlthingException cause) {}
     }
 
@@ -73,7 +76,7 @@ public final class Informer<T> implements AutoCloseable {
     private final Keys keys;
     private final List<Listener<T>> listeners = new CopyOnWriteArrayList<>();
 
-    // This object's monitor guards these.
+    // This object's monitor guards the fields below.
     private final IndexedCopy<T> copy;
     private long revision;
     private @Nullable Watcher watcher;
@@ -86,17 +89,18 @@ public final class Informer<T> implements AutoCloseable {
         this.copy = new IndexedCopy<>(decoder);
     }
 
-    /// For [io.althing.client.Althing#informer].
+    /// Creates an informer and loads its keys. Applications use
+    /// [io.althing.client.Althing#informer] instead.
     public static <T> Informer<T> start(Rpc rpc, Keys keys, Function<KeyValue, T> decoder) {
         Informer<T> informer = new Informer<>(rpc, keys, decoder);
         informer.load();
         return informer;
     }
 
-    /// Returns the object of a key.
+    /// Returns the cached object of a key, or an empty result if the key does not exist.
     ///
-    /// @throws IllegalStateException if its value could not be decoded, so that it is not taken for
-    ///     deleted
+    /// @throws IllegalStateException if the value could not be decoded, so that the caller does not
+    ///     mistake the key for deleted
     public synchronized Optional<T> get(Bytes key) {
         requireRunning();
         IndexedCopy.Entry<T> entry = copy.entries().get(key);
@@ -106,7 +110,7 @@ public final class Informer<T> implements AutoCloseable {
         return valueOf(entry);
     }
 
-    /// Like [#get(Bytes)].
+    /// Returns the cached object of a key, like [#get(Bytes)].
     public Optional<T> get(String key) {
         return get(Bytes.of(key));
     }
@@ -116,9 +120,9 @@ public final class Informer<T> implements AutoCloseable {
         return objectsOf(copy.entries().keySet());
     }
 
-    /// Adds an index over the present and all future objects.
+    /// Adds an index over all current and future objects.
     ///
-    /// @param terms returns the texts under which an object is found
+    /// @param terms returns the search terms under which an object is indexed
     public synchronized Index<T> index(Function<T, Collection<String>> terms) {
         IndexedCopy.Postings<T> postings = copy.addIndex(terms);
         return term -> {
@@ -128,9 +132,9 @@ public final class Informer<T> implements AutoCloseable {
         };
     }
 
-    /// Tells a listener of all present keys, and then of each change.
+    /// Registers a listener. It is first called for every existing key, and then for each change.
     ///
-    /// @return what removes the listener
+    /// @return an action that unregisters the listener
     public synchronized Runnable listen(Listener<T> listener) {
         requireRunning();
         copy.entries().forEach((key, entry) -> listener.onChange(key, Optional.empty(), valueOf(entry)));
@@ -138,15 +142,15 @@ public final class Informer<T> implements AutoCloseable {
         return () -> listeners.remove(listener);
     }
 
-    /// Returns the revision whose state the copy has.
+    /// Returns the revision that the cache currently reflects.
     public synchronized long revision() {
         return revision;
     }
 
-    /// Waits until the copy has all changes up to a revision, such as that of an own write. The write
-    /// may be to keys outside of the range.
+    /// Waits until the cache contains all changes up to a revision, such as that of the caller's
+    /// own write. That write may also be to a key outside the range.
     ///
-    /// @throws UnavailableException if that takes longer than the client's timeout
+    /// @throws UnavailableException if this takes longer than the client's timeout
     /// @throws CallInterruptedException if this thread is interrupted
     public synchronized void awaitRevision(long wanted) {
         long deadlineNanos = System.nanoTime() + rpc.patience().toNanos();
@@ -176,7 +180,7 @@ public final class Informer<T> implements AutoCloseable {
         awaitRevision(newestRevision());
     }
 
-    /// Ends the watch.
+    /// Stops updating the cache. Later reads throw [ClientClosedException].
     @Override
     public void close() {
         end(new ClientClosedException("the informer was closed", null));

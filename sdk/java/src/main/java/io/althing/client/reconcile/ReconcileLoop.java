@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Calls a [Reconciler] for each key of an informer, and again after each change of that key.
+/// Calls a [Reconciler] for each key of an informer, and again after each change of that key. Each
+/// such call is a *pass*.
 ///
 /// ```java
 /// ReconcileLoop loop = ReconcileLoop.of(orders)
@@ -30,16 +31,17 @@ import org.jspecify.annotations.Nullable;
 ///         });
 /// ```
 ///
-/// A pass begins only when all informers have the writes that earlier passes have noted, so it does
-/// not repeat them from a stale copy. After a failure, which may hide a write, the informers catch
-/// up with the cluster first.
+/// A pass begins only when all informers contain the writes that earlier passes reported with
+/// `wrote`, so it does not repeat them because of a stale cache. A failed pass may have made a
+/// write that it did not report, so after a failure the informers first catch up with the cluster.
 ///
-/// Each process that starts a loop runs it. To run one in the cluster, start it as the leader of an
-/// [io.althing.client.coordination.Election], and write through a [io.althing.client.guard.KvGuard].
+/// Every process that starts a loop runs it. To run only one loop in the cluster, start it in the
+/// leader of an [io.althing.client.coordination.Election], and write through a
+/// [io.althing.client.guard.KvGuard].
 public final class ReconcileLoop implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ReconcileLoop.class.getName());
 
-    /// The informers of a loop.
+    /// Collects the informers of a loop, and starts the loop.
     public static final class Builder {
         private final List<Informer<?>> informers = new ArrayList<>();
         private final List<Function<ReconcileLoop, Runnable>> subscriptions = new ArrayList<>();
@@ -95,7 +97,7 @@ public final class ReconcileLoop implements AutoCloseable {
     private final AtomicLong writtenRevision = new AtomicLong();
     private final AtomicLong failures = new AtomicLong();
 
-    /// The number of failures after which the informers have caught up.
+    /// The value of `failures` when the informers last caught up with the cluster.
     private final AtomicLong caughtUpFailures = new AtomicLong();
 
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
@@ -108,12 +110,12 @@ public final class ReconcileLoop implements AutoCloseable {
                 .toList();
     }
 
-    /// Begins a loop over the keys of an informer.
+    /// Returns a builder for a loop that reconciles the keys of this informer.
     public static <T> Builder of(Informer<T> informer) {
         return new Builder().with(informer, (key, objects) -> Stream.of(key));
     }
 
-    /// Causes a pass for a key, such as after an event in another system.
+    /// Queues a key for reconciliation, for example after an event in another system.
     public void trigger(Bytes key) {
         queue.add(key);
     }
@@ -128,8 +130,8 @@ public final class ReconcileLoop implements AutoCloseable {
         return ended.minimalCompletionStage();
     }
 
-    /// Begins no more passes, interrupts the running ones, and waits for them. The informers stay
-    /// open.
+    /// Stops the loop, interrupts running reconciler calls, and waits for them to return. The
+    /// informers stay open.
     @Override
     public void close() {
         ended.complete(null);

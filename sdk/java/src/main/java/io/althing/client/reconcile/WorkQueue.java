@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// Keys that need work, for several threads. A key waits once however often it is added, and only
-/// one thread works on it at a time. A key that is added during its work is taken again afterwards.
-/// So the queue never holds more than the distinct keys. Thread-safe.
+/// A queue of keys that several threads process. A key is queued at most once, however often it is
+/// added, and only one thread processes it at a time. A key that is added while it is being
+/// processed is queued again afterwards. Thread-safe.
 public final class WorkQueue<K> implements AutoCloseable {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int DOUBLINGS_MAX = 14;
@@ -34,7 +34,7 @@ public final class WorkQueue<K> implements AutoCloseable {
     private long lastNumber;
     private boolean isClosed;
 
-    /// Adds a key, and drops its delay if it has one.
+    /// Queues a key now, and cancels its pending delayed addition, if any.
     public synchronized void add(K key) {
         Due<K> due = dueByKey.remove(key);
         if (due != null) {
@@ -45,7 +45,8 @@ public final class WorkQueue<K> implements AutoCloseable {
         }
     }
 
-    /// Adds a key after a delay at the latest.
+    /// Queues a key after a delay. If the key is already scheduled for an earlier time, that time
+    /// is kept.
     public synchronized void addAfter(K key, Duration delay) {
         long nanos = nowNanos() + (delay.compareTo(DELAY_MAX) < 0 ? delay : DELAY_MAX).toNanos();
         Due<K> known = dueByKey.get(key);
@@ -60,9 +61,10 @@ public final class WorkQueue<K> implements AutoCloseable {
         notifyAll();
     }
 
-    /// Waits for a key, which belongs to the caller until [#done] or [#failed].
+    /// Waits for the next key. No other thread receives that key until the caller calls [#done] or
+    /// [#failed].
     ///
-    /// @return nothing once the queue is closed
+    /// @return the key; empty once the queue is closed
     public synchronized Optional<K> take() throws InterruptedException {
         while (!isClosed) {
             while (!delayed.isEmpty() && delayed.first().nanos <= nowNanos()) {
@@ -88,10 +90,10 @@ public final class WorkQueue<K> implements AutoCloseable {
         release(key);
     }
 
-    /// Ends the work on a key, and adds it again: after 5 ms, and twice as late after each failure in
-    /// a row, up to 82 s. Up to a quarter is added at random.
+    /// Ends the work on a key, and schedules a retry. The delay starts at 5 ms and doubles with
+    /// each consecutive failure, up to 82 s. Random jitter adds up to 25 %.
     ///
-    /// @return the number of failures in a row
+    /// @return the number of consecutive failures
     public synchronized int failed(K key) {
         int count = failures.merge(key, 1, Integer::sum);
         long nanos = FIRST_RETRY_NANOS << Math.min(count - 1, DOUBLINGS_MAX);

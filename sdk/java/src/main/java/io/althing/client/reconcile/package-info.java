@@ -1,5 +1,6 @@
-/// Controllers over plain keys, in the pattern of Kubernetes' client: an informer keeps a copy, a
-/// work queue has the keys that changed, and a reconciler acts on each.
+/// Building blocks for Kubernetes-style controllers over plain keys. An [Informer] caches a range
+/// of keys, a [WorkQueue] collects the keys that changed, and a [ReconcileLoop] calls a
+/// [Reconciler] for each of them.
 @NullMarked
 package io.althing.client.reconcile;
 

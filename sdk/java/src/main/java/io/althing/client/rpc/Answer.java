@@ -39,6 +39,8 @@ public final class Answer<T> {
         this(result, callbacks, () -> {});
     }
 
+    /// Wraps a future whose request can be cancelled.
+    ///
     /// @param withdraw called when a caller no longer wants the result, at most once per caller
     public Answer(CompletableFuture<T> result, Executor callbacks, Runnable withdraw) {
         this.result = result;
@@ -84,8 +86,9 @@ public final class Answer<T> {
         }
     }
 
-    /// Waits for the result as [#await()] does, also if this thread is interrupted: the interrupt
-    /// flag is set again at the end. Meant for calls that do not wait for other clients.
+    /// Waits for the result like [#await()], but keeps waiting if this thread is interrupted, and
+    /// restores the interrupt flag afterwards. Use it only for requests that do not wait for other
+    /// clients.
     public T awaitUninterruptibly() {
         boolean isInterrupted = false;
         try {
@@ -136,24 +139,24 @@ public final class Answer<T> {
                 callbacks);
     }
 
-    /// Declares that the caller no longer wants the result. A request for something that must be
-    /// released, such as a lock, is cancelled, or what it was granted is released. Other requests
-    /// continue without a listener.
+    /// Declares that the caller no longer wants the result. A pending request for a resource, such
+    /// as a lock, is cancelled, and the resource is released if it is granted anyway. Other
+    /// requests keep running. Does nothing if the answer is already complete.
     public void withdraw() {
         if (!result.isDone()) {
             withdraw.run();
         }
     }
 
-    /// Declares that no caller has used the result or will use it, though it may be available: what
-    /// it granted is released. For code that builds on answers; a caller that may have used the
-    /// result calls [#withdraw()].
+    /// Withdraws the request even if it is already complete, and releases any resource that it was
+    /// granted. Call this only if no code has used the result or will use it. Otherwise call
+    /// [#withdraw()].
     public void abandon() {
         withdraw.run();
     }
 
-    /// Returns the answer of a second request that depends on this result. `next` runs on a network
-    /// thread: it must not block.
+    /// Chains a second request that depends on this result, and returns its answer. `next` may run
+    /// on a network thread and must not block.
     public <U> Answer<U> then(Function<? super T, Answer<U>> next) {
         CompletableFuture<Answer<U>> second = new CompletableFuture<>();
         CompletableFuture<U> both = result.thenCompose(value -> {
@@ -182,8 +185,8 @@ public final class Answer<T> {
         return result.isDone() && !result.isCompletedExceptionally() ? Optional.of(result.join()) : Optional.empty();
     }
 
-    /// Calls `then` with the result or the failure on a network thread: it must not block. For code
-    /// that builds on answers.
+    /// Calls `then` with either the result or the failure, bypassing the callback executor. It may
+    /// run on a network thread and must not block. Applications normally use [#onAnswer] instead.
     public void directly(BiConsumer<? super @Nullable T, ? super @Nullable AlthingException> then) {
         result.whenComplete((value, failure) -> {
             if (failure == null) {
@@ -220,7 +223,8 @@ public final class Answer<T> {
         throw new IllegalStateException("unexpected failure in the client: please report this as a bug", cause);
     }
 
-    /// The failure was created on a network thread. Adds the stack trace of the waiting thread.
+    /// Attaches the waiting thread's stack trace to a failure, which was created on a network
+    /// thread.
     private static AlthingException here(AlthingException failure) {
         failure.addSuppressed(new AwaitedHere());
         return failure;

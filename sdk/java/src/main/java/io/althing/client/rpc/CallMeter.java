@@ -19,29 +19,30 @@ public interface CallMeter {
         UNKNOWN
     }
 
-    /// A request has ended.
+    /// Called when a request has ended.
     ///
-    /// @param method gRPC's name, such as `etcdserverpb.KV/Range`
-    /// @param nanos duration, all attempts included
+    /// @param method the gRPC method, such as `etcdserverpb.KV/Range`
+    /// @param nanos the duration, including all attempts
     void ended(String method, Result result, long nanos);
 
-    /// A request is repeated, at the same or another member.
+    /// Called when a request is retried, at the same or another member.
     void retried(String method);
 
-    /// Messages were sent to a topic.
+    /// Called when the cluster has stored `count` messages that this client published.
     default void sent(String topic, int count) {}
 
-    /// A consumer has received a message.
+    /// Called when a consumer has received a message.
     ///
-    /// @param attempt how often it was delivered to the group, from 1
-    /// @param lagMillis since it was stored, by the clock of the cluster
+    /// @param attempt the number of this delivery to the group, starting at 1
+    /// @param lagMillis the time since the message was stored, by the cluster's clock
     default void received(String topic, String group, int attempt, long lagMillis) {}
 
-    /// A consumer has processed a message.
+    /// Called when a consumer has processed a message.
     ///
-    /// @param result failed if it is delivered again
+    /// @param result `FAILED` if the message was not acknowledged
     default void processed(String topic, String group, Result result, long nanos) {}
 
-    /// The cluster may send more to a consumer, or less.
+    /// Called when a consumer's credit changes. The credit is how many messages and bytes the
+    /// cluster may still send it. The arguments are differences and can be negative.
     default void creditChanged(String topic, String group, long messages, long bytes) {}
 }

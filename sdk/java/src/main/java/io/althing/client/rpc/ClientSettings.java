@@ -38,7 +38,7 @@ public record ClientSettings(
         endpoints = List.copyOf(endpoints);
     }
 
-    /// A name and a password. The password never appears in texts.
+    /// A user name and a password. `toString` omits the password.
     public record Login(String user, String password) {
         @Override
         public String toString() {

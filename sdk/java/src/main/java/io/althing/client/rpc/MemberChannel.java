@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// The connection to one member, and the results of its last requests. After a failure the member
-/// is suspect for a time, which doubles with each further failure; then the next request tries it
-/// again.
+/// The connection to one member, with its recent health. After a failure, the member is *suspect*,
+/// which means that other members are preferred. This lasts for a time that doubles with each
+/// further failure.
 final class MemberChannel {
     private static final long SUSPECT_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int DOUBLINGS_MAX = 6;
@@ -23,7 +23,7 @@ final class MemberChannel {
     private volatile long suspectUntilNanos = System.nanoTime();
     private volatile @Nullable String lastFailure;
 
-    /// The last failure since the last response that was no timeout.
+    /// The last failure other than a timeout since the member last responded.
     private volatile @Nullable String lastCause;
 
     private volatile boolean isRefusing;
@@ -37,7 +37,7 @@ final class MemberChannel {
         this.channel = channel;
     }
 
-    /// @param url with scheme, host and port
+    /// Returns whether the URL, which consists of scheme, host and port, is this member's endpoint.
     boolean isAt(String url) {
         return url.equalsIgnoreCase("http://" + endpoint.getAuthority())
                 || url.equalsIgnoreCase("https://" + endpoint.getAuthority());
@@ -86,7 +86,8 @@ final class MemberChannel {
         channel.resetConnectBackoff();
     }
 
-    /// The last attempt of a request may have next to no time: its timeout must not hide the cause.
+    /// Describes a failure, and includes the previous cause if it is a timeout. A request's last
+    /// attempt may have had almost no time, and its timeout must not hide the real cause.
     private String describe(Status status) {
         String text = StatusErrors.describe(status);
         if (status.getCode() != Status.Code.DEADLINE_EXCEEDED) {

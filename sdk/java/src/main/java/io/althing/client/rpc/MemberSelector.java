@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 /// Selects the member for each request. One member is preferred until a request to it fails, so a
 /// client normally has one connection.
 final class MemberSelector {
-    /// Half of this must exceed the servers' limit: etcd and Althing close connections with pings
-    /// more often than every 5 s.
+    /// The idle time before a keepalive ping. Half of it must not be below the servers' limit: etcd
+    /// and Althing close connections that ping more often than every 5 s.
     private static final long PING_AFTER_SECONDS = 10;
 
     private static final long PING_TIMEOUT_SECONDS = 5;
     private static final long CLOSE_SECONDS = 2;
 
-    /// The leader's addresses for clients, which Althing's own services report.
+    /// The response trailer in which Althing's own services report the leader's client addresses.
     static final Metadata.Key<String> LEADER = Metadata.Key.of("althing-leader", Metadata.ASCII_STRING_MARSHALLER);
 
     private static final int NONE = -1;
@@ -79,7 +79,8 @@ final class MemberSelector {
                 .build();
     }
 
-    /// Name resolution blocks. gRPC's own executor takes longer to create than a request.
+    /// Runs a blocking name resolution on a new thread. gRPC's default executor is avoided, because
+    /// creating it takes longer than a request.
     private static void resolve(Runnable task) {
         Thread thread = new Thread(task, "althing-resolver");
         thread.setDaemon(true);
@@ -90,8 +91,8 @@ final class MemberSelector {
         return all.size();
     }
 
-    /// Returns the leader, unless it is unknown, was tried already, or failed recently; then the
-    /// same as [#next].
+    /// Returns the leader for the first attempt of a request. Falls back to [#next] for later
+    /// attempts, and if the leader is unknown or has failed recently.
     @Nullable
     MemberChannel nextAtLeader(BitSet tried) {
         int at = leader.at;
@@ -154,7 +155,7 @@ final class MemberSelector {
         return all.get(fallback);
     }
 
-    /// A request failed because of the member: the next ones go to another one.
+    /// Records that a request failed because of this member, so that later requests go to another.
     void failed(MemberChannel memberChannel, Status why) {
         memberChannel.failed(why);
         int at = all.indexOf(memberChannel);

@@ -31,7 +31,7 @@ public final class OpenStream<Q> {
         }
     }
 
-    /// Accepts `count` more messages.
+    /// Allows the member to deliver `count` more messages to the listener.
     public void request(int count) {
         call.request(count);
     }

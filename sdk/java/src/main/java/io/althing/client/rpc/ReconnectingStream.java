@@ -10,36 +10,41 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Receives the changes of something. If its member fails or is silent, it continues at another. If
-/// the cluster refuses to send it, the stream tries again: permissions can be granted later.
+/// A gRPC stream that receives updates and reconnects by itself. If its member fails or falls
+/// silent, the stream continues at another member. It also retries if the cluster rejects it,
+/// because a missing permission can be granted later.
 ///
-/// @param <Q> type of the requests
-/// @param <A> type of the responses
+/// @param <Q> the type of the requests
+/// @param <A> the type of the responses
 public final class ReconnectingStream<Q, A> {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long REFUSED_PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int REFUSED_DOUBLINGS_MAX = 6;
 
-    /// A channel connects during one pause and is used after it, so a stream continues at most two
-    /// pauses after the network is back. That must be less than a second.
+    /// Limits the pause between reconnects, so that a stream resumes within a second after the
+    /// network is back. Resuming takes up to two pauses, because a channel connects during one
+    /// pause and is used after it.
     private static final int DOUBLINGS_MAX = 5;
 
-    /// The server sends something at least every 4 s.
+    /// The silence after which a stream counts as dead. The server sends a message at least every 4
+    /// s.
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(6);
 
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /// Called on network threads: its methods must not block.
+    /// Handles the events of a stream. Its methods are called on network threads and must not
+    /// block.
     public interface Receiver<Q, A> {
-        /// The first request to a member: what is wanted, and what is known of it.
+        /// Returns the first request of each new connection, which says what to subscribe to and
+        /// what the client already has.
         Q first();
 
         void received(A response);
 
-        /// The stream has ended, or could not be opened. The next one begins after a pause.
+        /// Called when the stream has ended or could not be opened. It is reopened after a pause.
         void interrupted(AlthingException why);
 
-        /// As before: the cluster refuses to send it.
+        /// Called when the cluster has rejected the stream. It is reopened after a pause.
         void refused(AlthingException why);
     }
 
@@ -51,8 +56,8 @@ public final class ReconnectingStream<Q, A> {
     private volatile boolean isClosed;
     private int failuresInRow;
 
-    /// Not counted with the other failures: otherwise the first refusal after a restart of the
-    /// cluster would cause the longest pause.
+    /// The number of consecutive rejections. They are counted apart from other failures, because
+    /// otherwise the first rejection after a cluster restart would cause the longest pause.
     private int refusalsInRow;
 
     public ReconnectingStream(Rpc rpc, MethodDescriptor<Q, A> method, Receiver<Q, A> receiver) {
@@ -66,7 +71,7 @@ public final class ReconnectingStream<Q, A> {
         this.isForLeader = isForLeader;
     }
 
-    /// A stream that only the leader serves. It moves when another member leads.
+    /// Creates a stream that only the leader serves. The stream follows leader changes.
     public static <Q, A> ReconnectingStream<Q, A> toLeader(
             Rpc rpc, MethodDescriptor<Q, A> method, Receiver<Q, A> receiver) {
         return new ReconnectingStream<>(rpc, method, receiver, true);
@@ -99,7 +104,7 @@ public final class ReconnectingStream<Q, A> {
         try {
             open.send(request);
         } catch (IllegalStateException e) {
-            // The stream has ended meanwhile. The next one begins with what is known.
+            // The stream has just ended. The next one starts with the client's current state.
         }
     }
 
@@ -107,7 +112,7 @@ public final class ReconnectingStream<Q, A> {
         isClosed = true;
         OpenStream<Q> open = stream;
         if (open != null) {
-            // Tells the member that nothing of it is used any more.
+            // Half-close the stream, which tells the member that the subscription is over.
             open.finish();
         }
     }

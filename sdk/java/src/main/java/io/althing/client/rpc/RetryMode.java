@@ -1,12 +1,12 @@
 package io.althing.client.rpc;
 
-/// Whether a request may be repeated after it may have taken effect.
+/// Says whether a request may be retried after an attempt that may have taken effect.
 public enum RetryMode {
-    /// It changes nothing: repeat it at another member.
+    /// The request changes nothing, so it can be retried at another member.
     READ,
-    /// Applying it twice would make a difference: never repeat it.
+    /// The request must not be applied twice, so it is retried only if it certainly had no effect.
     WRITE,
-    /// It is safe to repeat: the cluster recognises its request id, or the effect is the same each
-    /// time.
+    /// The request is safe to retry, because the cluster recognises its request id or because it is
+    /// idempotent.
     DEDUPLICATED
 }

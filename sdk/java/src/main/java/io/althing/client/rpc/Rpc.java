@@ -18,8 +18,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests to the cluster. It does not interpret them; it only needs to know whether they
-/// may be repeated.
+/// The transport layer of a client. It sends requests and opens streams, selects members, logs in
+/// and retries. It knows nothing about a request except whether it may be retried. Thread-safe.
 public final class Rpc {
     /// The timeout of a call that waits without a limit.
     public static final Duration FOREVER = Duration.ofDays(3650);
@@ -55,7 +55,7 @@ public final class Rpc {
         this.isAtLeader = isAtLeader;
     }
 
-    /// Connects with the first request.
+    /// Creates a client. It does not connect until the first request.
     public static Rpc of(ClientSettings clientSettings) {
         long attemptNanos = clientSettings.attemptTimeout().toNanos();
         Rpc anonymous = new Rpc(
@@ -85,14 +85,14 @@ public final class Rpc {
         return new Rpc(shared, tokenCache, timeout.toNanos(), attemptNanos, isAtLeader);
     }
 
-    /// Returns the same client for requests with a late response, such as waiting for a lock: an
-    /// attempt may use the whole timeout. A broken or silent connection still ends an attempt.
+    /// Returns a view for requests that wait at the server, such as for a lock. One attempt may
+    /// then use the whole timeout. A broken or silent connection still ends an attempt.
     public Rpc waiting(Duration timeout) {
         return new Rpc(shared, tokenCache, timeout.toNanos(), timeout.toNanos(), isAtLeader);
     }
 
-    /// Returns the same client for requests that go through the log. They are sent to the leader if
-    /// it is known and reachable, which saves a hop between members.
+    /// Returns a view for requests that the leader must process, such as writes. They go directly
+    /// to the leader if it is known and reachable, which saves a hop between members.
     public Rpc atLeader() {
         return new Rpc(shared, tokenCache, timeoutNanos, attemptNanos, true);
     }
@@ -102,8 +102,8 @@ public final class Rpc {
         return Duration.ofNanos(timeoutNanos);
     }
 
-    /// Returns the current time limit of a request: it is shorter while all endpoints refuse
-    /// connections, until one has responded.
+    /// Returns the timeout that applies right now. This is the shorter `refusedTimeout` if all
+    /// endpoints refuse connections and none has ever responded, and otherwise [#timeout()].
     public Duration patience() {
         Duration refused = shared.clientSettings.refusedTimeout();
         MemberSelector members = shared.memberSelector;
@@ -120,9 +120,10 @@ public final class Rpc {
         return ask(method, request, UnaryOperator.identity(), retryMode, decode);
     }
 
-    /// Sends a request as [#ask] does, but changes it before an attempt that may be a duplicate.
+    /// Sends a request like [#ask], but lets the caller modify it for retries that may be
+    /// duplicates.
     ///
-    /// @param again returns the request to send in that case
+    /// @param again converts the original request into the request for such a retry
     public <Q, A, T> Answer<T> ask(
             MethodDescriptor<Q, A> method,
             Q request,
@@ -210,13 +211,13 @@ public final class Rpc {
         }
     }
 
-    /// Whether a member ended a stream because it does not lead. The next stream goes to the
-    /// leader.
+    /// Returns whether a member ended a stream because it is not the leader.
     static boolean isNotLeader(Metadata trailers) {
         return "NOT_LEADER".equals(trailers.get(StatusErrors.REASON));
     }
 
-    /// Reports a stream that a member ended because it does not lead.
+    /// Handles a stream that a member ended because it is not the leader. Records the reported
+    /// leader, and reopens the stream after a pause.
     void turnedAway(Metadata trailers, Runnable reopen, long pauseNanos) {
         String leader = trailers.get(MemberSelector.LEADER);
         shared.memberSelector.leaderIs(leader == null ? "" : leader);
@@ -228,8 +229,8 @@ public final class Rpc {
         stream.member().answered();
     }
 
-    /// Returns the exception for a status that ends a stream for good, or null if another one may
-    /// be opened.
+    /// Returns the exception for a status that ends a stream permanently, or null if the stream may
+    /// be reopened.
     public static @Nullable AlthingException refusal(Status status, String method) {
         boolean isPassing = StatusErrors.isAmbiguous(status)
                 || StatusErrors.isTurnedAway(status)
@@ -238,8 +239,8 @@ public final class Rpc {
         return isPassing ? null : StatusErrors.refusal(status, method);
     }
 
-    /// Returns the status if a member cancelled a watch for this reason because of its token, or
-    /// null.
+    /// Returns an `UNAUTHENTICATED` status if a watch's cancel reason says that the token was
+    /// rejected, and null otherwise.
     public static @Nullable Status tokenRefusal(String reason) {
         // The reason is the text of a gRPC error: "rpc error: code = … desc = etcdserver: …".
         int start = Math.max(0, reason.indexOf("etcdserver: "));
@@ -247,7 +248,7 @@ public final class Rpc {
         return StatusErrors.isTokenRefused(status) ? status : null;
     }
 
-    /// Schedules a short task on a thread that must not be blocked.
+    /// Schedules a task on the client's timer thread. The task must be short and must not block.
     public ScheduledTask after(long nanos, Runnable task) {
         return shared.taskTimer.after(nanos, task);
     }

@@ -34,21 +34,25 @@ final class StatusErrors {
     private static final Set<String> NOT_FORWARDED =
             Set.of("etcdserver: no leader", "etcdserver: rpc not supported for learner", "etcdserver: not capable");
 
-    /// A code for the reason, which Althing's own services add to a refusal. etcd has none.
+    /// The response trailer with a machine-readable error reason. Only Althing's own services send
+    /// it; etcd's API does not.
     static final Metadata.Key<String> REASON = Metadata.Key.of("althing-reason", Metadata.ASCII_STRING_MARSHALLER);
 
-    /// Althing adds this to an error if the request had no effect and never will have one.
+    /// The response trailer that Althing adds to an error if the request had no effect and never
+    /// will.
     private static final Metadata.Key<String> NOT_EXECUTED =
             Metadata.Key.of("althing-not-executed", Metadata.ASCII_STRING_MARSHALLER);
 
     private StatusErrors() {}
 
-    /// The member dropped the request before it could have an effect; another member may serve it.
+    /// Returns whether the member dropped the request before it could take effect, so that another
+    /// member may serve it.
     static boolean isNotExecuted(Status status, Metadata trailers) {
         return status.getCode() == Status.Code.UNAVAILABLE && trailers.containsKey(NOT_EXECUTED);
     }
 
-    /// A refusal by one of Althing's own services. It guarantees that there was no effect.
+    /// Returns the exception for an error that has a [#REASON] trailer, or null if it has none.
+    /// Such an error guarantees that the request had no effect.
     static @Nullable AlthingException reasoned(Status status, Metadata trailers, Supplier<String> request) {
         String reason = trailers.get(REASON);
         if (reason == null) {
@@ -68,26 +72,29 @@ final class StatusErrors {
         return text.startsWith(INVALID_TOKEN) || text.startsWith(OLD_AUTH_REVISION);
     }
 
-    /// The member cannot serve requests of this kind, but another may; there was no effect.
+    /// Returns whether this member cannot serve the request but another may. The request had no
+    /// effect.
     static boolean isTurnedAway(Status status) {
         return NOT_FORWARDED.contains(text(status));
     }
 
-    /// The member has too much to do, or the user is above a rate limit; there was no effect, and the
-    /// same request can succeed after a pause.
+    /// Returns whether the member is overloaded or the user has exceeded a rate limit. The request
+    /// had no effect, and can succeed after a pause.
     static boolean isTryLater(Status status) {
         return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
                 && text(status).startsWith(TOO_MANY_REQUESTS);
     }
 
-    /// The response was larger than this client accepts; it would be the same at another member.
+    /// Returns whether the response was larger than this client accepts. Retrying at another member
+    /// would not help.
     static boolean isAnswerTooLarge(Status status) {
         return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
                 && text(status).contains("message exceeds maximum size");
     }
 
-    /// Whether the member refuses the request for its load or the user, not for the state of the
-    /// cluster, in which an earlier attempt would show.
+    /// Returns whether the member rejected the request because of load, authentication or
+    /// permissions, before executing it. Such an error says nothing about whether an earlier
+    /// attempt took effect.
     static boolean isRefusedBeforeExecution(Status status) {
         return switch (status.getCode()) {
             case RESOURCE_EXHAUSTED, PERMISSION_DENIED, UNAUTHENTICATED -> true;
@@ -164,8 +171,8 @@ final class StatusErrors {
         return cause == null || cause.getMessage() == null ? text : text + ": " + cause.getMessage();
     }
 
-    /// The text for people. A member puts the product's name before its own errors, for clients of
-    /// other products; here it would be repeated.
+    /// Returns the error's text without the prefix `althing: `. Members add that prefix for other
+    /// products' clients, but it is redundant here.
     private static String message(Status status) {
         String text = text(status);
         return text.startsWith(PRODUCT) ? text.substring(PRODUCT.length()) : text;

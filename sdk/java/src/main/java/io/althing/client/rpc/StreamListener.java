@@ -7,21 +7,23 @@ import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Holds back the end of a stream until its owner knows the stream. gRPC ends a call to a member that has
-/// refused a connection while the call starts: the owner would then keep a stream that has ended.
+/// Delays a stream's `onClose` until the owner has received the stream object. If a member has
+/// refused the connection, gRPC closes the call while it is still starting. Without the delay, the
+/// owner would then store a stream that has already ended.
 ///
-/// @param <A> type of the messages received
+/// @param <A> the type of the received messages
 final class StreamListener<A> extends SimpleForwardingClientCallListener<A> {
     private static final Runnable KNOWN = () -> {};
 
-    /// Null at first; then [#KNOWN], or the end if that came first.
+    /// Records which event came first: null if none yet, [#KNOWN] if the owner has the stream, or
+    /// else the delayed `onClose`.
     private final AtomicReference<@Nullable Runnable> first = new AtomicReference<>();
 
     StreamListener(ClientCall.Listener<A> owner) {
         super(owner);
     }
 
-    /// The owner has the stream now.
+    /// Records that the owner has received the stream, and delivers a delayed `onClose`.
     void known() {
         Runnable end = first.getAndSet(KNOWN);
         if (end != null) {

@@ -27,7 +27,8 @@ final class UnaryCall<Q, A, T> {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long PAUSE_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /// A token may expire in transit when members are slow.
+    /// How often one request may renew a rejected token. More than once is needed because a token
+    /// can expire in transit when members are slow.
     private static final int RENEWALS_MAX = 3;
 
     private final Rpc rpc;
@@ -108,8 +109,9 @@ final class UnaryCall<Q, A, T> {
         return Math.min(PAUSE_MIN_NANOS << Math.min(rounds++, 8), PAUSE_MAX_NANOS);
     }
 
-    /// Repeats the request at the same member: the others share its log, so they are no less busy.
-    /// The pause is partly random, so that refused requests do not all return together.
+    /// Retries the request at the same member after a pause. Another member would be just as busy,
+    /// because all share one log. The pause has random jitter, so that rejected requests do not all
+    /// return at once.
     private void backOff(Status status) {
         long longest = nextPauseNanos();
         long pause = ThreadLocalRandom.current().nextLong(longest / 2, longest);
@@ -143,8 +145,8 @@ final class UnaryCall<Q, A, T> {
                         : new UnavailableException(text + advice, cause));
     }
 
-    /// Returns what to report for an attempt that was turned away before it could have an effect:
-    /// that does not tell what became of an earlier one.
+    /// Returns the exception to report for an attempt that had no effect. If an earlier attempt of
+    /// a write may have taken effect, the overall outcome is still unknown.
     private AlthingException afterEarlierAttempts(AlthingException failure) {
         return mayHaveEffect && retryMode != RetryMode.READ
                 ? new UnknownOutcomeException(

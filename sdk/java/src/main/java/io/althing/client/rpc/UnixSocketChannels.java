@@ -11,7 +11,7 @@ import java.nio.file.Path;
 
 /// Channels to members that listen on Unix sockets. Not every transport of gRPC supports them.
 final class UnixSocketChannels {
-    /// gRPC's name for such addresses, with and without TLS.
+    /// gRPC's URI scheme for Unix sockets, with or without TLS.
     private static final String SCHEME = "unix";
 
     private UnixSocketChannels() {}
@@ -20,9 +20,11 @@ final class UnixSocketChannels {
         return endpoint.getScheme().startsWith(SCHEME);
     }
 
+    /// Returns a builder for a channel to a Unix socket.
+    ///
     /// @param endpoint `unix:///path`, `unix://name` for a file in the working directory, or the
     ///     same with `unixs` for TLS
-    /// @param resolvers those of the transport in use
+    /// @param resolvers the name resolvers of the gRPC transport in use
     /// @throws IllegalArgumentException if the transport does not support Unix sockets
     static ManagedChannelBuilder<?> builder(
             URI endpoint, ChannelCredentials credentials, NameResolverRegistry resolvers) {

@@ -20,10 +20,10 @@ import java.net.SocketTimeoutException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A call with one request and one response over a connection of HTTP/1.1.
+/// A unary gRPC-Web call over its own HTTP/1.1 connection.
 ///
-/// The caller starts it, sends one message, and ends its side. The call begins with the last of
-/// these, so they need no synchronisation.
+/// The caller invokes `start`, `sendMessage` and `halfClose` in this order. The network exchange
+/// begins only in `halfClose`, so these methods need no synchronisation.
 final class WebCall<Q, A> extends ClientCall<Q, A> {
     private final WebChannel channel;
     private final MethodDescriptor<Q, A> method;
@@ -32,7 +32,7 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
     private Metadata headers = new Metadata();
     private @Nullable Q request;
 
-    /// Guarded by this, as the next field.
+    /// The current socket. This object's monitor guards it and `isOver`.
     private Socket socket = new Socket();
 
     private boolean isOver;
@@ -74,7 +74,7 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
             InputStream in = new BufferedInputStream(new TimedInput(connected));
             out.write(WebFormat.head(channel.authority(), method, headers, body.length));
             WebFormat.Head head = WebFormat.readHead(in);
-            // A member that hangs accepts connections too, but does not ask for the body.
+            // Send the body only after "100 Continue". A hung member accepts connections, but never sends that.
             if (head.isContinue()) {
                 if (!mayHaveEffect()) {
                     return;
@@ -98,7 +98,7 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
         }
     }
 
-    /// Tries all addresses of the host.
+    /// Connects to the first address of the host that accepts the connection.
     private Socket connect() throws IOException {
         IOException failure = new IOException("there is no address of " + channel.endpoint.getHost());
         for (InetAddress address : InetAddress.getAllByName(channel.endpoint.getHost())) {
@@ -143,7 +143,7 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
         return (int) millis;
     }
 
-    /// Limits the time of all reads together.
+    /// An input stream that applies the call's deadline to every read.
     private final class TimedInput extends FilterInputStream {
         private final Socket connected;
 
@@ -170,7 +170,8 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
         return !isOver;
     }
 
-    /// The member has not processed the request, so it is sent again with gRPC.
+    /// Resends the request over the normal gRPC transport, after the member has rejected gRPC-Web
+    /// without processing it.
     private void sendOtherwise() {
         Listener<A> responses = end();
         if (responses != null) {
@@ -196,7 +197,8 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
         }
     }
 
-    /// Returns the listener for the end of the call, or null if it has ended before.
+    /// Marks the call as ended, and returns the listener to notify. Returns null if the call had
+    /// already ended.
     private synchronized @Nullable Listener<A> end() {
         channel.ended(this);
         Listener<A> responses = isOver ? null : listener;

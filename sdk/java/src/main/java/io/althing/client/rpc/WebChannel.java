@@ -13,11 +13,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A channel for programs that end after a few requests. Each has a connection of its own, as a
-/// [WebCall]: gRPC's transport takes longer to start than all the rest of such a program.
+/// A channel for programs that exit after a few requests. It sends each request as a [WebCall] on
+/// its own connection, because starting gRPC's normal transport takes longer than the rest of such
+/// a program.
 ///
-/// That transport starts when it is needed: after some requests, for streams, for calls that may
-/// wait long, because only it notices a member that hangs, and for members without gRPC-Web.
+/// The normal transport is started lazily in these cases:
+///
+/// - after the first 16 requests
+/// - for streams
+/// - for calls that may wait long, because only that transport detects a hung member
+/// - for members that do not support gRPC-Web
 final class WebChannel extends ManagedChannel {
     private static final int CALLS_MAX = 16;
     private static final long WAIT_MAX_SECONDS = 15;
@@ -30,9 +35,11 @@ final class WebChannel extends ManagedChannel {
     private @Nullable ManagedChannel transport;
     private volatile boolean isShutdown;
 
-    /// @param endpoint without TLS
-    /// @param answerBytesMax the largest response that is accepted, in bytes
-    /// @param newTransport returns a channel of gRPC to this endpoint
+    /// Creates a channel.
+    ///
+    /// @param endpoint the member's endpoint, which must not use TLS
+    /// @param answerBytesMax the maximum size of a response, in bytes
+    /// @param newTransport creates a normal gRPC channel to this endpoint
     WebChannel(URI endpoint, int answerBytesMax, Supplier<ManagedChannel> newTransport) {
         this.endpoint = endpoint;
         this.answerBytesMax = answerBytesMax;
@@ -66,8 +73,8 @@ final class WebChannel extends ManagedChannel {
         return transport;
     }
 
-    /// The member did not process a call because it does not serve gRPC-Web. Returns the channel to
-    /// use instead.
+    /// Stops using gRPC-Web, because the member does not support it, and returns the normal gRPC
+    /// channel.
     ManagedChannel unsupported() {
         callsLeft.set(0);
         return transport();

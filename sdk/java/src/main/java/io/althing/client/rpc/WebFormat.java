@@ -29,19 +29,19 @@ final class WebFormat {
 
     private WebFormat() {}
 
-    /// What precedes the content of a response.
+    /// The status line and headers of an HTTP response.
     ///
-    /// @param status of HTTP
-    /// @param text all of it, in lower case
+    /// @param status the HTTP status code
+    /// @param text the whole head, in lower case
     record Head(int status, String text) {
         /// Whether the server waits for the body of the request.
         boolean isContinue() {
             return status == 100;
         }
 
-        /// Whether the server has refused the request because it does not serve this format, as etcd
-        /// does. Then it has not processed it. A 502 does not tell: it may come from a proxy that
-        /// lost its server.
+        /// Returns whether the server rejected the request without processing it, because it does
+        /// not support gRPC-Web. etcd does that. A 502 does not count, because a proxy may have
+        /// lost its connection after forwarding the request.
         boolean isRefusal() {
             return status / 100 == 4 || status == 501;
         }
@@ -52,7 +52,8 @@ final class WebFormat {
                     && !text.contains("\r\ntransfer-encoding:");
         }
 
-        /// The bytes of the content; the largest number if only the end of the connection tells.
+        /// Returns the content length in bytes, or [Integer#MAX_VALUE] if the content lasts until
+        /// the connection closes.
         int length() {
             Matcher length = LENGTH.matcher(text);
             return length.find() ? Integer.parseInt(length.group(1)) : Integer.MAX_VALUE;
@@ -71,9 +72,10 @@ final class WebFormat {
         return frame.toByteArray();
     }
 
-    /// Returns what precedes the body of a request. The server asks for the body.
+    /// Returns the request line and headers. They include `expect: 100-continue`, so the server
+    /// must ask for the body.
     ///
-    /// @param headers only those with text are sent; this client has no others
+    /// @param headers the gRPC metadata; binary entries are skipped, and this client has none
     static byte[] head(String host, MethodDescriptor<?, ?> method, Metadata headers, int bodyBytes) {
         StringBuilder head = new StringBuilder("POST /" + method.getFullMethodName() + " HTTP/1.1\r\nhost: " + host
                 + "\r\ncontent-type: " + CONTENT_TYPE + "\r\ncontent-length: " + bodyBytes
@@ -86,7 +88,7 @@ final class WebFormat {
         return head.append(END_OF_HEAD).toString().getBytes(StandardCharsets.US_ASCII);
     }
 
-    /// Reads up to the content.
+    /// Reads the status line and headers of a response.
     static Head readHead(InputStream in) throws IOException {
         StringBuilder text = new StringBuilder();
         while (text.length() < HEAD_BYTES_MAX) {

@@ -23,10 +23,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// The lock of a stack, as its holder sees it. It ends with a lease that this process renews.
+/// A stack's lock that this process holds. The lock is tied to a lease that this process renews,
+/// and is lost if the lease expires.
 ///
-/// Any thread. The methods block. Once the lock is lost, they throw a [RefusedException] with the
-/// reason `LOCK_LOST` and change nothing.
+/// All methods are thread-safe, and those that send requests block. Once the lock is lost, they
+/// throw a [RefusedException] with the reason `LOCK_LOST` and change nothing.
 public final class HeldStackLock implements AutoCloseable {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration ATTEMPT_PERIOD = Duration.ofMillis(500);
@@ -37,7 +38,8 @@ public final class HeldStackLock implements AutoCloseable {
     private final Lease lease;
     private final String id = UUID.randomUUID().toString();
 
-    /// Guarded by this object, which also keeps the batches in order.
+    /// The number of the last journal batch. It is guarded by this object's monitor, which also
+    /// keeps the batches in order.
     private long batches;
 
     private HeldStackLock(RemoteStack stack, Lease lease) {
@@ -105,26 +107,27 @@ public final class HeldStackLock implements AutoCloseable {
         return id;
     }
 
-    /// Returns whether the lease of the lock certainly exists: see [Lease#isSafe]. A forced release
-    /// shows only in the next call.
+    /// Returns whether the lock's lease certainly still exists; see [Lease#isSafe]. This method
+    /// does not detect a forced release, which only the next request reports.
     public boolean isSafe() {
         return lease.isSafe();
     }
 
-    /// Writes a state of up to 128 MiB, and returns the number of its version.
+    /// Writes a state of up to 128 MiB, and returns its version number.
     ///
-    /// @param state has the lineage of the current state and a higher serial, or is the same state
-    /// @param clearsJournal whether it contains all that the journal says, which is emptied in the
-    ///     same step
+    /// @param state the new state. It must have the current state's lineage and a higher serial, or
+    ///     be identical to the current state.
+    /// @param clearsJournal true if the state includes all changes in the journal, which is then
+    ///     cleared atomically with the write
     /// @throws RefusedException with the reason `OTHER_LINEAGE` or `OLD_SERIAL`
     public long write(byte[] state, boolean clearsJournal) {
         return stack.write(state, id, clearsJournal);
     }
 
-    /// Adds records to the journal; a majority has stored them when this returns. If it fails, the
-    /// journal may have the first ones.
+    /// Appends records to the journal, and returns when a majority of members has stored them. If
+    /// this method throws, some of the first records may have been stored.
     ///
-    /// @param records each of at most 1 MiB
+    /// @param records the records, each of at most 1 MiB
     public synchronized void append(List<byte[]> records) {
         int next = 0;
         while (next < records.size()) {
@@ -142,12 +145,13 @@ public final class HeldStackLock implements AutoCloseable {
         }
     }
 
-    /// Begins to show an apply in the console and in `ctl state run`.
+    /// Registers the start of an apply, so that the console and `ctl state run` show its progress.
     ///
-    /// @param operation such as `apply`
-    /// @param planDigest a submitted plan with this digest counts as applied
-    /// @param planText without sensitive values; it is cut after 500 KiB
-    /// @param steps the first 20,000 are shown
+    /// @param operation the kind of run, such as `apply`
+    /// @param planDigest the plan's digest; a submitted plan with this digest then counts as
+    ///     applied
+    /// @param planText the plan's text without sensitive values; it is truncated to 500 KiB
+    /// @param steps the steps of the plan, of which the first 20,000 are shown
     public RunReporter startRun(String operation, String planDigest, String planText, List<RunReporter.Step> steps) {
         var request = StartRunRequest.newBuilder()
                 .setName(stack.name())

@@ -25,8 +25,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 
-/// One stack in the cluster: a state in Terraform's format with its lock, which are also those of
-/// the backend at `/terraform/state/NAME`. See docs/use/terraform.md.
+/// Reads, locks and writes one stack, which is an infrastructure state in Terraform's format.
+/// Terraform's backend at `/terraform/state/NAME` uses the same state and lock. See
+/// docs/use/terraform.md.
 ///
 /// ```java
 /// try (HeldStackLock lock = client.stack("network").lock("apply", Duration.ofMinutes(1))) {
@@ -34,15 +35,16 @@ import java.util.function.Function;
 /// }
 /// ```
 ///
-/// Any thread. The methods block, because most of them need several requests, and throw an
-/// [io.althing.client.error.AlthingException] if one fails.
+/// Thread-safe. The methods block, because most of them need several requests. They throw an
+/// [io.althing.client.error.AlthingException] if a request fails.
 public final class RemoteStack {
     private static final int CHUNK_BYTES = 512 << 10;
     private static final int DRIFTED_MAX = 100;
     private static final int LINE_CHARS_MAX = 500;
     private static final int ERROR_CHARS_MAX = 2_000;
 
-    /// A member reads the whole state before it accepts it.
+    /// The timeout for writing a large state. It is long because the member reads the whole state
+    /// before accepting it.
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
 
     private final Rpc rpc;
@@ -80,9 +82,10 @@ public final class RemoteStack {
         }
     }
 
-    /// Returns a version of the state; for the number 0 as [#read()] does.
+    /// Returns a version of the state.
     ///
-    /// @throws NotFoundException if the history does not have it
+    /// @param version the version's number; 0 for the current version
+    /// @throws NotFoundException if the history does not contain that version
     public Optional<byte[]> read(long version) {
         var request = ReadStateRequest.newBuilder().setName(name).setVersion(version);
         StateChunk first = get(StacksGrpc.getReadMethod(), request.build());
@@ -110,21 +113,24 @@ public final class RemoteStack {
         return records;
     }
 
-    /// Takes the lock, in the order of arrival. It ends at most 10 s after this process. The caller
-    /// must fold the [#journal] into each state that it writes.
+    /// Acquires the stack's lock. Waiting clients get it in order of arrival. If this process dies,
+    /// the lock is released within 10 s. The caller must merge the [#journal] into each state that
+    /// it writes.
     ///
-    /// @param operation what the lock is for, such as `apply`; other clients see it
-    /// @param wait zero for one attempt
-    /// @throws RefusedException with the reason `STATE_LOCKED`, and the holder in its message
+    /// @param operation the purpose that other clients see, such as `apply`
+    /// @param wait how long to wait for the lock; zero to try only once
+    /// @throws RefusedException with the reason `STATE_LOCKED` on timeout; the message names the
+    ///     holder
     public HeldStackLock lock(String operation, Duration wait) {
         return HeldStackLock.acquire(this, leases, operation, wait, true);
     }
 
-    /// Writes a state of up to 128 MiB under the lock, and returns the number of its version.
+    /// Acquires the lock, writes a state of up to 128 MiB, and releases the lock. Returns the new
+    /// version's number.
     ///
-    /// @param wait for the lock
-    /// @throws RefusedException as [#lock] and [HeldStackLock#write], or with the reason
-    ///     `APPLY_INTERRUPTED` while there is a journal
+    /// @param wait how long to wait for the lock
+    /// @throws RefusedException for the same reasons as [#lock] and [HeldStackLock#write], or with
+    ///     the reason `APPLY_INTERRUPTED` if the journal is not empty
     public long push(byte[] state, Duration wait) {
         try (HeldStackLock lock = HeldStackLock.acquire(this, leases, "push", wait, false)) {
             return lock.write(state, false);
@@ -154,7 +160,7 @@ public final class RemoteStack {
 
     /// Returns the steps of a run, ordered by id.
     ///
-    /// @param run its number; 0 for the last one
+    /// @param run the run's number; 0 for the latest run
     public List<StackRun.Progress> steps(long run) {
         List<StackRun.Progress> steps = new ArrayList<>();
         var request = GetRunRequest.newBuilder().setName(name).setNumber(run);
@@ -166,12 +172,12 @@ public final class RemoteStack {
         return steps;
     }
 
-    /// Asks for the approval of a plan. If a plan with this digest is open or was rejected, this
-    /// returns that plan.
+    /// Submits a plan for approval. If a plan with the same digest is still open or was rejected,
+    /// returns that plan instead.
     ///
-    /// @param digest the same for the same actions on the same state
-    /// @param serial of the state that the plan starts from; 0 if there is none
-    /// @param text without sensitive values; it is cut after 500 KiB
+    /// @param digest identifies the plan; it must be equal for the same actions on the same state
+    /// @param serial the serial of the state on which the plan is based; 0 if there is no state
+    /// @param text the plan's text without sensitive values; it is truncated to 500 KiB
     /// @throws RefusedException with the reason `OLD_SERIAL` if the state has changed
     public StackPlan submitPlan(String digest, long serial, String summary, String text) {
         var request = SubmitPlanRequest.newBuilder()
@@ -190,10 +196,10 @@ public final class RemoteStack {
         return StackPlan.of(get(StacksGrpc.getGetPlanMethod(), request(number)));
     }
 
-    /// Stores the result of a check for drift.
+    /// Stores the result of a drift check.
     ///
-    /// @param resources the addresses of all that differ; none if there is no drift
-    /// @param text the difference without sensitive values; it is cut after 500 KiB
+    /// @param resources the addresses of all resources that differ; empty if there is no drift
+    /// @param text the differences without sensitive values; the text is truncated to 500 KiB
     /// @param plan the number of the plan that needs approval; 0 for none
     public void reportDrift(String agent, List<String> resources, String text, long plan) {
         var drift = io.althing.api.v1.StackDrift.newBuilder()
@@ -207,9 +213,9 @@ public final class RemoteStack {
         report(drift);
     }
 
-    /// Stores that a check for drift has failed.
+    /// Records that a drift check has failed.
     ///
-    /// @param error not empty, and without sensitive values
+    /// @param error the error message, which must not be empty or contain sensitive values
     public void reportFailedCheck(String agent, String error) {
         report(io.althing.api.v1.StackDrift.newBuilder()
                 .setAgent(agent)
@@ -237,7 +243,8 @@ public final class RemoteStack {
         return rpc.ask(method, request, RetryMode.READ, Function.<A>identity()).await();
     }
 
-    /// An interrupt does not end the wait: an apply that is told to stop still records what it did.
+    /// Sends a change and waits for the response. Interrupts do not end the wait, so that an apply
+    /// that is asked to stop still records what it did.
     <Q, A> A change(MethodDescriptor<Q, A> method, Q request) {
         return rpc.ask(method, request, RetryMode.DEDUPLICATED, Function.<A>identity())
                 .awaitUninterruptibly();

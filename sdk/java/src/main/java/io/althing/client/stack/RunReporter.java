@@ -12,10 +12,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Tells the cluster how far an apply has come, so that operators see its graph. Any thread.
+/// Reports the progress of an apply to the cluster, so that operators can follow its steps.
+/// Thread-safe.
 ///
-/// Reports only serve people, so one that fails is dropped and does not stop the apply. What an
-/// apply must not lose belongs into the journal.
+/// Reports are only for display, so a report that fails is dropped and does not stop the apply.
+/// Write anything that must not be lost to the journal.
 public final class RunReporter {
     private static final int STEPS_MAX = 20_000;
     private static final int BATCH_STEPS_MAX = 1_000;
@@ -24,12 +25,12 @@ public final class RunReporter {
     private static final int LINE_CHARS_MAX = 500;
     private static final int DETAIL_CHARS_MAX = 2_000;
 
-    /// A step of the graph.
+    /// A step in the dependency graph of an apply.
     ///
-    /// @param id unique in its run, of up to 500 characters
-    /// @param address such as `local_file.motd`
-    /// @param action such as `create`
-    /// @param dependencies the ids of the steps that it waits for; the first 200 are shown
+    /// @param id an id that is unique within the run, of up to 500 characters
+    /// @param address the resource's address, such as `local_file.motd`
+    /// @param action what the step does, such as `create`
+    /// @param dependencies the ids of the steps that this step waits for; the first 200 are shown
     public record Step(String id, String address, String action, List<String> dependencies) {}
 
     private final RemoteStack stack;
@@ -37,7 +38,7 @@ public final class RunReporter {
     private final long number;
     private final Set<String> shown = new HashSet<>();
 
-    /// Guarded by this object, as is `sending`.
+    /// The updates that wait to be sent. This object's monitor guards them and `sending`.
     private final Queue<RunStep> unsent = new ArrayDeque<>();
 
     private CompletableFuture<Boolean> sending = CompletableFuture.completedFuture(true);
@@ -64,10 +65,10 @@ public final class RunReporter {
         return number;
     }
 
-    /// Reports the status of a step. Does not block.
+    /// Reports the status of a step without blocking.
     ///
-    /// @param detail without sensitive values: the error, or for `SKIPPED` the address of the step
-    ///     that has failed; else empty
+    /// @param detail for a failed step, the error; for `SKIPPED`, the address of the failed step;
+    ///     otherwise empty. It must not contain sensitive values.
     public synchronized void update(String id, StackRun.StepStatus status, String detail) {
         if (shown.contains(id)) {
             unsent.add(RunStep.newBuilder()
@@ -106,11 +107,12 @@ public final class RunReporter {
         return ReportRunRequest.newBuilder().setName(stack.name()).setLockId(lockId);
     }
 
-    /// Ends the run after all reports. Blocks. Call it before the lock is released, or the run
-    /// counts as interrupted.
+    /// Sends the remaining reports, marks the run as finished, and waits for the response. Call
+    /// this before releasing the lock, or the run counts as interrupted.
     ///
-    /// @param summary one line without sensitive values
-    /// @throws io.althing.client.error.AlthingException if the cluster has not confirmed it
+    /// @param summary a one-line summary without sensitive values
+    /// @throws io.althing.client.error.AlthingException if the cluster does not confirm the end of
+    ///     the run
     public void finish(boolean succeeded, String summary) {
         send().join();
         var status = succeeded ? io.althing.api.v1.StackRun.Status.SUCCEEDED : io.althing.api.v1.StackRun.Status.FAILED;

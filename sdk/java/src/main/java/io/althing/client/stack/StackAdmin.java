@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// What operators do with stacks. Changes need the permission to write `stacks/admin/NAME`, reviews
-/// that for `stacks/approve/NAME`, and both are in the audit log. The answer of a change is true,
-/// or it fails. See docs/use/terraform.md.
+/// Lets operators inspect, repair and configure stacks. Changes need write permission for
+/// `stacks/admin/NAME`, and plan reviews need it for `stacks/approve/NAME`. The audit log records
+/// both. Methods that return `Answer<Boolean>` either complete with true or fail. See
+/// docs/use/terraform.md.
 public final class StackAdmin {
-    /// A member reads whole states for a comparison and for a restore.
+    /// The timeout for comparing and restoring states. It is long because the member must read
+    /// whole states.
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(2);
 
     private final Rpc rpc;
@@ -32,13 +34,14 @@ public final class StackAdmin {
 
     /// The differences between two versions of a state.
     ///
-    /// @param from 0 for an empty state
-    /// @param text like a plan, without sensitive values; empty if there are none
+    /// @param from the number of the version that `to` is compared with; 0 for an empty state
+    /// @param text the differences in the format of a plan, without sensitive values; empty if
+    ///     there are none
     public record Differences(long from, long to, String text) {}
 
-    /// Returns the stacks that the user may read, by name.
+    /// Returns the stacks that the user may read, sorted by name.
     ///
-    /// @param prefix of their names; empty for all
+    /// @param prefix only stacks whose names begin with this prefix are returned
     public Answer<List<StackSummary>> list(String prefix) {
         return list(ListStacksRequest.newBuilder().setPrefix(prefix).build(), new ArrayList<>());
     }
@@ -83,9 +86,10 @@ public final class StackAdmin {
                 StackRequest.newBuilder().setName(name).build());
     }
 
-    /// Releases the lock of another client, whose later writes are refused.
+    /// Releases another client's lock by force. That client's later writes are rejected.
     ///
-    /// @param lockId it is refused if another lock is held; empty for any lock
+    /// @param lockId the id of the lock to release; the request fails if a different lock is held.
+    ///     Pass an empty id to release any lock.
     public Answer<Boolean> forceUnlock(String name, String lockId) {
         return change(
                 StacksGrpc.getForceUnlockMethod(),
@@ -99,9 +103,10 @@ public final class StackAdmin {
                 StackRequest.newBuilder().setName(name).build());
     }
 
-    /// Ends each lock without a lease, also the current one, after a time without a write.
+    /// Sets how long a lock that has no lease may be held without a write before it expires. This
+    /// also applies to the current lock.
     ///
-    /// @param expiry from one second to one year; zero for the members' setting
+    /// @param expiry from one second to one year; zero to use the members' default
     public Answer<Boolean> setLockExpiry(String name, Duration expiry) {
         return setPolicy(name, SetStackPolicyRequest.newBuilder().setLockExpiryMillis(expiry.toMillis()));
     }

@@ -4,9 +4,9 @@ import io.althing.api.v1.StackEvent;
 import java.time.Instant;
 import java.util.List;
 
-/// A stack with its history. Versions, events, runs and plans begin with the newest one.
+/// A stack with its history. Versions, events, runs and plans are listed newest first.
 ///
-/// @param waiters in the order in which they get the lock
+/// @param waiters the clients that wait for the lock, in the order in which they will get it
 public record StackDetails(
         StackSummary summary,
         List<StackSummary.Holder> waiters,
@@ -14,12 +14,13 @@ public record StackDetails(
         List<Event> events,
         List<StackRun> runs,
         List<StackPlan> plans) {
-    /// What has happened to the lock, or a write that was refused.
+    /// An event in a stack's history, such as a change of its lock or a rejected write.
     ///
     /// @param kind `LOCKED`, `UNLOCKED`, `UNLOCK_FORCED`, `LOCK_EXPIRED`, `LEASE_ENDED`,
     ///     `WRITE_REFUSED` or `JOURNAL_DISCARDED`
-    /// @param user the user who has caused it
-    /// @param who that of the lock which it concerns, as is `operation`
+    /// @param user the user who caused the event
+    /// @param who the client that held the affected lock
+    /// @param operation the operation for which that lock was held
     public record Event(
             String kind, Instant time, String user, String lockId, String who, String operation, String detail) {
         static Event of(StackEvent event) {

@@ -4,14 +4,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// The result of the last check for drift.
+/// The result of a stack's last drift check.
 ///
-/// @param since since when checks have found a difference; empty if there is none
-/// @param count how many resources differ
-/// @param resources the addresses of the first 100; empty in a summary
-/// @param error why the last check has failed; the other parts are then those of the check before
+/// @param since when checks first found the difference; empty if there is no drift
+/// @param count the number of resources that differ
+/// @param resources the addresses of the first 100 such resources; empty in a [StackSummary]
+/// @param error why the last check failed, if it did; the findings are then those of the previous
+///     check
 /// @param plan the number of the plan that needs approval; 0 for none
-/// @param text the difference, like a plan; empty in a summary
+/// @param text the differences in the format of a plan; empty in a [StackSummary]
 public record StackDrift(
         String agent,
         Instant checked,

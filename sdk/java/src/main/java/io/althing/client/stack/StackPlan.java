@@ -5,10 +5,10 @@ import java.util.Optional;
 
 /// A plan that was submitted for approval.
 ///
-/// @param number from 1
-/// @param serial of the state that it starts from
-/// @param reviewed empty before the review
-/// @param text empty in lists
+/// @param number the plan's number, starting at 1
+/// @param serial the serial of the state on which the plan is based
+/// @param reviewed when the plan was reviewed; empty if it has not been
+/// @param text the plan's text; empty when the plan is part of a list
 public record StackPlan(
         long number,
         Status status,
@@ -26,7 +26,7 @@ public record StackPlan(
         APPROVED,
         REJECTED,
         APPLIED,
-        /// The state or the drift has changed before it was applied.
+        /// The plan is obsolete, because the state or the drift changed before it was applied.
         SUPERSEDED
     }
 

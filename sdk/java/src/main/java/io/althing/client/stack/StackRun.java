@@ -7,11 +7,11 @@ import java.util.Optional;
 
 /// One apply of a stack.
 ///
-/// @param number from 1
-/// @param user empty while authentication is off
-/// @param who the account and host of the client
-/// @param finished empty while it runs
-/// @param steps how many steps it has
+/// @param number the run's number, starting at 1
+/// @param user the user who started the run; empty if authentication was disabled
+/// @param who the client's account and host
+/// @param finished when the run ended; empty while it is running
+/// @param steps the number of steps
 public record StackRun(
         long number,
         Status status,
@@ -27,7 +27,7 @@ public record StackRun(
         RUNNING,
         SUCCEEDED,
         FAILED,
-        /// Its lock has ended first, such as after a crash.
+        /// The run lost its lock before it finished, for example because its client crashed.
         INTERRUPTED
     }
 
@@ -41,10 +41,11 @@ public record StackRun(
         SKIPPED
     }
 
-    /// A step and how far it has come.
+    /// The progress of one step of a run.
     ///
-    /// @param dependencies the ids of the steps that it waits for
-    /// @param detail the error, or the failed step because of which it was skipped
+    /// @param dependencies the ids of the steps that this step waits for
+    /// @param detail the error of a failed step, or the failed step that caused this one to be
+    ///     skipped
     public record Progress(
             String id,
             String address,

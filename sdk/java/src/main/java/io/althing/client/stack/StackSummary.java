@@ -6,15 +6,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// A stack as it is now. It has no value of the state.
+/// The current status of a stack. It contains none of the values in the stack's state.
 ///
-/// @param state empty before the first write
-/// @param waiting how many clients wait for the lock
-/// @param journalRecords records of an apply that are not in the state yet
-/// @param run the last one
-/// @param drift empty if no agent has checked the stack
-/// @param lockExpiry after how long without a write a lock without a lease ends; zero for the
-///     members' setting
+/// @param state the current version of the state; empty before the first write
+/// @param waiting the number of clients that wait for the lock
+/// @param journalRecords the number of journal records, which describe changes that are not in the
+///     state yet
+/// @param run the latest run
+/// @param drift the result of the last drift check; empty if no agent has checked the stack
+/// @param lockExpiry how long a lock without a lease may be held without a write; zero for the
+///     members' default
 /// @param requiresLock whether a write needs the lock even while no other client holds it
 /// @param allowsPush whether the next write may have another lineage or an older serial
 public record StackSummary(
@@ -29,11 +30,12 @@ public record StackSummary(
         Duration lockExpiry,
         boolean requiresLock,
         boolean allowsPush) {
-    /// One version of a state.
+    /// The metadata of one version of a state.
     ///
-    /// @param resources instances of resources and data sources
-    /// @param who that of the lock under which it was written, as is `operation`
-    /// @param restoredFrom the version that it restores; 0 for none
+    /// @param resources the number of instances of resources and data sources
+    /// @param who the client that held the lock when this version was written
+    /// @param operation the operation for which that lock was held
+    /// @param restoredFrom the earlier version that this version restores; 0 for none
     public record Version(
             long number,
             String lineage,
@@ -64,10 +66,11 @@ public record StackSummary(
 
     /// A client that holds the lock or waits for it.
     ///
-    /// @param who what the client says about itself, such as `ada@laptop`
-    /// @param expires when the policy ends the lock
-    /// @param lease with which the lock ends; 0 for none
-    /// @param token greater than that of each earlier holder; 0 for a client that waits
+    /// @param who how the client describes itself, such as `ada@laptop`
+    /// @param expires when the lock expires under the stack's policy, if it does
+    /// @param lease the lease to which the lock is tied; 0 for none
+    /// @param token the fencing token, which is greater than those of earlier holders; 0 for a
+    ///     waiting client
     public record Holder(
             String id,
             String who,

@@ -1,7 +1,8 @@
 package io.althing.client.tasks;
 
-/// One life of an actor, from its placement on a node to its restart or its death.
+/// One run of an actor, from its placement on a node until it restarts or dies.
 ///
-/// @param actor the id of the actor, in hexadecimal digits
-/// @param token the fencing token: greater than those of all earlier lives of all actors
+/// @param actor the actor's id, in hexadecimal
+/// @param token the fencing token, which is greater than those of all earlier incarnations of all
+///     actors
 public record Incarnation(String actor, long token) {}

@@ -7,17 +7,17 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/// A sample of what drivers and workers have reported to one member. Processes are named by their
-/// addresses, and absent texts are empty.
+/// A sample of the calls and objects that drivers and workers have reported to one member.
+/// Processes are identified by their addresses. Strings that have no value are empty.
 ///
-/// @param calls the one that was reported last comes first
+/// @param calls the calls, the most recently reported first
 public record TaskActivity(List<TaskActivity.ReportedCall> calls, List<TaskActivity.ReportedObject> objects) {
-    /// A call of a task or an actor.
+    /// One call of a task or of an actor's method.
     ///
-    /// @param actor the id of the actor
-    /// @param state `PENDING`, `RUNNING`, `FINISHED`, `FAILED`, or `LOST` if its caller has stopped
+    /// @param actor the actor's id
+    /// @param state `PENDING`, `RUNNING`, `FINISHED`, `FAILED`, or `LOST` if the caller has stopped
     ///     reporting
-    /// @param duration zero until it ends
+    /// @param duration how long the call took; zero until it has ended
     public record ReportedCall(
             int job,
             String name,
@@ -46,8 +46,11 @@ public record TaskActivity(List<TaskActivity.ReportedCall> calls, List<TaskActiv
         }
     }
 
-    /// @param node where it is in shared memory; empty if its owner stores it
-    /// @param holders the processes that keep it alive
+    /// An object that a process of a job has reported.
+    ///
+    /// @param node the node in whose shared memory the object is stored; empty if its owner stores
+    ///     it
+    /// @param holders the processes that keep the object alive
     public record ReportedObject(
             int job, String id, long sizeBytes, String owner, String node, String callSite, List<String> holders) {}
 

@@ -8,8 +8,8 @@ import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
 import io.althing.client.rpc.Rpc;
 
-/// The tasks and actors of all jobs, for operators. While authentication is on, a user needs the
-/// permission for the key `task-workers`.
+/// Lets operators inspect the tasks and actors of all jobs, and kill actors. With authentication
+/// enabled, the user needs the permission for the key `task-workers`.
 public final class TaskAdmin {
     private final Rpc rpc;
 
@@ -22,19 +22,19 @@ public final class TaskAdmin {
         return rpc.ask(TasksGrpc.getViewMethod(), ViewTasksRequest.getDefaultInstance(), RetryMode.READ, TaskState::of);
     }
 
-    /// Returns recent calls and the objects that exist, as far as the member that responds knows them.
+    /// Returns the recent calls and existing objects that the responding member knows of.
     ///
-    /// @param job 0 for all
-    /// @param limit the most calls, and the most objects; from 1 to 1,000
+    /// @param job the job's id; 0 for all jobs
+    /// @param limit the maximum number of calls, and also of objects; 1 to 1,000
     public Answer<TaskActivity> activity(int job, int limit) {
         var request =
                 ListTaskReportsRequest.newBuilder().setJob(job).setLimit(limit).build();
         return rpc.ask(TasksGrpc.getListReportsMethod(), request, RetryMode.READ, TaskActivity::of);
     }
 
-    /// Ends an actor for good and frees its name. Has no effect if it is dead or unknown.
+    /// Kills an actor permanently and frees its name. Does nothing if the actor is dead or unknown.
     ///
-    /// @param reason what its callers are told; at most 1,000 characters
+    /// @param reason the explanation that the actor's callers receive; at most 1,000 characters
     public Answer<Boolean> kill(String actorId, String reason) {
         var request = StopActorRequest.newBuilder()
                 .setActor(actorId)
@@ -43,8 +43,8 @@ public final class TaskAdmin {
         return rpc.ask(TasksGrpc.getStopActorMethod(), request, RetryMode.DEDUPLICATED, response -> true);
     }
 
-    /// Returns the client's connections, over which the runtime of tasks makes the other calls of
-    /// `tasks.proto`. Not for programs.
+    /// Returns the client's transport, which the task runtime uses for the other calls in
+    /// `tasks.proto`. Applications should not call this method.
     public Rpc rpc() {
         return rpc;
     }

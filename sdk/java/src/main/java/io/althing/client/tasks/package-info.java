@@ -1,4 +1,5 @@
-/// Tasks and actors, for operators and for the writes of actors. Programs use Ray's API.
+/// Lets operators inspect tasks and actors, and lets actors fence their writes. Applications run
+/// tasks through Ray's API.
 @NullMarked
 package io.althing.client.tasks;
 

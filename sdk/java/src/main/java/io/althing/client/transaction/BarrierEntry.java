@@ -1,14 +1,15 @@
 package io.althing.client.transaction;
 
-/// What a participant should do with a call, see [Transactions#enter].
+/// Tells a participant what to do with a call; see [Transactions#enter].
 public enum BarrierEntry {
-    /// Do the work.
+    /// The call has arrived for the first time, so do the work.
     FIRST,
-    /// The call came before. Its work is done, or was interrupted: repeat it if that is harmless,
-    /// otherwise find out.
+    /// The call has arrived before, and its work was either completed or interrupted. Repeat the
+    /// work if it is idempotent; otherwise check whether it was completed.
     REPEATED,
-    /// The work to undo was never begun, and is refused from now on: respond that it is done.
+    /// The call undoes work that never began, and that the barrier rejects from now on. Do nothing
+    /// and reply with [Reply#done()].
     NOTHING_TO_UNDO,
-    /// The branch was undone already: do nothing, and respond that it is refused.
+    /// The branch has already been undone. Do nothing and reply with [Reply#refused].
     TOO_LATE
 }

@@ -5,19 +5,19 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A branch with what has happened to it.
+/// A branch of a transaction with its current status.
 ///
-/// @param after names of the steps of a saga that must be done before this one
-/// @param tried what the application has reported of the try of a TCC or XA branch
-/// @param result of its forward call; empty if it has none
-/// @param failures failed calls in a row
-/// @param due when it is called next; null if there is no call to make
-/// @param answer what the participant said last, for people
-/// @param isStuck whether its calls keep failing
-/// @param locks rows that no other transaction may change; only for clients of Seata, at most 100
-/// @param isShortened whether input, result and locks are left out, because those of all branches
-///     together have more than 2 MiB
-/// @param times null if the branch was added before the cluster had feature level 3
+/// @param after the names of the saga steps that must complete before this one
+/// @param tried the outcome that the application has reported for the `try` of a TCC or XA branch
+/// @param result the result of the forward call; empty if there is none
+/// @param failures the number of consecutive failed calls
+/// @param due the time of the next call; null if no call is pending
+/// @param answer the participant's last reply, as text for operators
+/// @param isStuck whether the calls keep failing
+/// @param locks up to 100 rows that no other transaction may change; only used by Seata clients
+/// @param isShortened whether input, result and locks are omitted, because they exceed 2 MiB for
+///     all branches together
+/// @param times the times of the branch's events; null if the cluster has not recorded them
 public record BranchDescription(
         Branch branch,
         List<String> after,
@@ -38,27 +38,28 @@ public record BranchDescription(
         locks = List.copyOf(locks);
     }
 
-    /// Where a branch is.
+    /// The state of a branch.
     public enum State {
         /// Its forward call has not succeeded yet.
         PENDING,
         DONE,
-        /// The participant has refused the step of a saga. It is undone, too: an earlier call may
-        /// have taken effect without a response.
+        /// The participant has rejected this saga step. The step is still compensated, because an
+        /// earlier call may have taken effect without a response.
         REFUSED,
         /// Its backward call has succeeded.
         UNDONE,
-        /// There was nothing to call.
+        /// The branch was skipped, because it had no call to make.
         SKIPPED,
         /// An operator has finished it by hand.
         RESOLVED
     }
 
-    /// When the cluster recorded what has happened to a branch; null for what has not happened.
+    /// The times at which the cluster recorded the events of a branch. A time is null if its event
+    /// has not happened.
     ///
-    /// @param tried when the application first reported the outcome of its try
+    /// @param tried when the application first reported the outcome of `try`
     /// @param forward when the first forward call became due
-    /// @param forwardEnded when no forward call was left, after all repetitions
+    /// @param forwardEnded when the forward calls ended, after all retries
     public record Times(
             Instant added,
             @Nullable Instant tried,

@@ -8,9 +8,9 @@ import io.althing.client.rpc.Answer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The calls of `try` for one branch, and what the cluster is told about them. At a commit it
-/// confirms the branch unless the last report that it has stored is a refusal. Any thread: the lock
-/// guards the fields, and keeps the reports in order.
+/// Tracks the `try` calls for one branch, and reports their outcomes to the cluster. On commit, the
+/// cluster confirms the branch unless the last stored report is a refusal. Thread-safe: the monitor
+/// guards the fields and keeps the reports in order.
 final class BranchTries {
     private final Transactions transactions;
     private final String id;
@@ -18,7 +18,8 @@ final class BranchTries {
     private final List<Answer<Long>> reports = new ArrayList<>();
     private boolean isDone;
 
-    /// Calls that are under way, or have ended without a clear reply: each may still reserve.
+    /// The number of `try` calls that are in flight or ended without a clear reply. Each of them
+    /// may still make a reservation.
     private int unknown;
 
     BranchTries(Transactions transactions, String id, String branch) {
@@ -31,7 +32,8 @@ final class BranchTries {
         unknown++;
     }
 
-    /// A reservation stays, whatever later calls reply.
+    /// Records and reports a successful `try`. The reservation stays valid even if later calls are
+    /// refused.
     synchronized void succeeded() {
         isDone = true;
         reports.add(transactions.reportTry(id, branch, true, ""));
@@ -46,13 +48,14 @@ final class BranchTries {
                 // The report of a later success must not overtake it.
                 report.awaitUninterruptibly();
             } catch (AlthingException e) {
-                // The caller gets the refusal now, and this failure if it commits.
+                // The caller sees the refusal now, and sees this failure only if it tries to commit.
             }
         }
     }
 
-    /// Returns when a commit would confirm this branch if and only if it has reserved. Also waits
-    /// for the report of a first success: an earlier run of the program may have stored a refusal.
+    /// Waits until the cluster has stored all reports, so that a commit confirms this branch
+    /// exactly if its `try` succeeded. Even the report of a first success matters, because an
+    /// earlier run of the application may have stored a refusal.
     ///
     /// @throws AlthingException if the transaction must not be committed
     synchronized void awaitStored() {

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A call that a participant gets. It can arrive several times, and late: use a barrier, such as
-/// [io.althing.client.transaction.jdbc.JdbcBarrier].
+/// A call to a participant of a transaction. A call can arrive several times or late, so handle it
+/// through a barrier such as [io.althing.client.transaction.jdbc.JdbcBarrier].
 ///
-/// @param branch name of the participant's part; empty for [Direction#CHECK]
-/// @param action that of the [Target]
-/// @param attempt from 1
-/// @param tried what the cluster knows of the work that a backward call undoes
-/// @param results of the saga's earlier steps, by name
+/// @param branch the name of the participant's branch; empty for [Direction#CHECK]
+/// @param action the action of the branch's [Target]
+/// @param attempt the number of this attempt, starting at 1
+/// @param tried for a backward call, what the cluster knows about the outcome of the work to undo
+/// @param results the results of the saga's earlier steps, by step name
 public record Call(
         String transaction,
         String branch,
@@ -27,19 +27,20 @@ public record Call(
         Tried tried,
         Bytes input,
         SortedMap<String, Bytes> results) {
-    /// What a call is for.
+    /// The purpose of a call.
     public enum Direction {
-        /// The application's own call to a participant of TCC: reserve what [#FORWARD] will use.
+        /// Reserves the resources that [#FORWARD] will use. The application itself makes this call
+        /// to a TCC participant.
         TRY,
-        /// The step of a saga, `confirm`, or a message.
+        /// Runs a saga step, confirms a TCC branch, or delivers a message.
         FORWARD,
-        /// The compensation, or `cancel`.
+        /// Compensates a saga step, or cancels a TCC branch.
         BACKWARD,
-        /// The question to the sender of a message whether it has committed.
+        /// Asks the sender of a message whether its local transaction has committed.
         CHECK
     }
 
-    /// What came of the work that a backward call undoes.
+    /// The outcome of the work that a backward call undoes.
     public enum Tried {
         UNKNOWN,
         DONE,
@@ -50,7 +51,8 @@ public record Call(
         results = Collections.unmodifiableSortedMap(new TreeMap<>(results));
     }
 
-    /// A call with the things that a barrier needs.
+    /// Returns a call with only the fields that a barrier needs. The other fields have default
+    /// values.
     public static Call of(String transaction, String branch, TransactionKind kind, Direction direction) {
         return new Call(transaction, branch, kind, direction, "", 1, Tried.UNKNOWN, Bytes.EMPTY, new TreeMap<>());
     }
@@ -59,7 +61,8 @@ public record Call(
         return new Call(transaction, branch, kind, direction, action, attempt, tried, other, results);
     }
 
-    /// Returns whether this call uses what a call of [Direction#TRY] has reserved.
+    /// Returns whether this call confirms a TCC or XA branch, and so uses what [Direction#TRY] has
+    /// reserved.
     public boolean isConfirm() {
         return direction == Direction.FORWARD && (kind == TransactionKind.TCC || kind == TransactionKind.XA);
     }

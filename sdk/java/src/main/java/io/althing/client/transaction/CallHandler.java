@@ -11,14 +11,15 @@ import java.util.Map;
 /// ```
 @FunctionalInterface
 public interface CallHandler {
-    /// Called by several threads at the same time. A call can arrive more than once.
+    /// Handles one call. Several threads may invoke this method at the same time, and a call can
+    /// arrive more than once.
     ///
-    /// @throws Exception if the outcome is uncertain: the cluster calls again. It stores the
-    ///     message for operators, so it must not contain secrets
+    /// @throws Exception if the outcome is uncertain, so that the cluster retries the call. The
+    ///     cluster stores the exception's message for operators, so it must not contain secrets.
     Reply handle(Call call) throws Exception;
 
-    /// Chooses the handler by the name of the action. Other actions are answered with an error, and
-    /// repeated until a program knows them.
+    /// Returns a handler that dispatches calls by their action. It answers an unknown action with
+    /// [Reply#retry], so the cluster retries until an instance knows that action.
     static CallHandler byAction(Map<String, CallHandler> handlers) {
         Map<String, CallHandler> all = Map.copyOf(handlers);
         return call -> {

@@ -25,7 +25,7 @@ public interface Codec<T> {
         return of(text -> text, text -> text);
     }
 
-    /// Objects as text, such as JSON.
+    /// Returns a codec that stores objects as UTF-8 text, such as JSON.
     static <T> Codec<T> of(Conversion<T, String> write, Conversion<String, T> read) {
         return new Codec<>() {
             @Override

@@ -39,13 +39,11 @@ public final class HttpCalls {
 
     private HttpCalls() {}
 
-    /// What to respond to a request.
-    ///
-    /// @param status of HTTP
+    /// The HTTP status code and body that the application should send.
     public record Response(int status, Bytes body) {}
 
-    /// Executes the call that a POST request is, and returns the response to it. An exception of
-    /// the handler becomes status 503, after which the cluster calls again.
+    /// Parses a POST request as a call, runs the handler, and returns the HTTP response to send. If
+    /// the handler throws, the status is 503, and the cluster retries the call.
     ///
     /// @param header returns the value of a header by name, or null
     public static Response serve(Function<String, @Nullable String> header, byte[] body, CallHandler handler) {
@@ -73,10 +71,10 @@ public final class HttpCalls {
         };
     }
 
-    /// Reads the headers of a request.
+    /// Parses the headers and the body of a request into a call.
     ///
     /// @param header returns the value of a header by name, or null
-    /// @throws IllegalArgumentException if they do not describe a call of a transaction
+    /// @throws IllegalArgumentException if the headers do not describe a call of a transaction
     public static Call parse(Function<String, @Nullable String> header, byte[] body) {
         return new Call(
                 decoded(required(header, TRANSACTION)),
@@ -103,11 +101,12 @@ public final class HttpCalls {
         return value == null || value.isEmpty() ? otherwise : value;
     }
 
-    /// Calls `try` of a participant of TCC, with the call's input as the body.
+    /// Sends a `try` call to a TCC participant as a POST request, with the call's input as the
+    /// body.
     ///
-    /// @return refused for status 409, with the body as the reason
-    /// @throws IOException for other statuses than 2xx and 409, and if there is no response within
-    ///     10 s
+    /// @return [Reply#done(Bytes)] for a 2xx status, or [Reply#refused] with the body as the reason
+    ///     for 409
+    /// @throws IOException for any other status, or if there is no response within 10 s
     /// @throws CallInterruptedException if the thread is interrupted
     public static Reply post(HttpClient client, URI uri, Call call) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri).timeout(TIMEOUT);
@@ -130,7 +129,8 @@ public final class HttpCalls {
         return Reply.done(body);
     }
 
-    /// Headers have ASCII only: everything else is percent-encoded, as the cluster does it.
+    /// Percent-encodes a header value in the same way as the cluster, because headers may contain
+    /// only ASCII.
     static String encoded(String text) {
         StringBuilder out = new StringBuilder(text.length());
         for (byte each : text.getBytes(StandardCharsets.UTF_8)) {

@@ -2,19 +2,19 @@ package io.althing.client.transaction;
 
 import io.althing.client.kv.Bytes;
 
-/// A message that the cluster delivers until the receiver has it. The receiver uses a barrier, so
-/// that its effect happens once.
+/// A transactional message, which the cluster keeps delivering until the receiver accepts it. The
+/// receiver should use a barrier to process it only once.
 ///
 /// ```java
 /// Message.to(Target.worker("mail", "order-created")).body("{\"order\": 17}")
 /// ```
 ///
-/// @param id unique in the cluster; 1 to 128 characters. A message with the id of another one is
-///     the same message
-/// @param body at most 65,536 bytes
-/// @param key at most 128 characters; empty for any order. Messages of an outbox with the same key
-///     arrive in order. For a topic it is also the order key of the message. The cluster refuses a
-///     key for other targets, unless the message goes through an outbox
+/// @param id an id that is unique in the cluster, of 1 to 128 characters. Messages with the same id
+///     count as the same message.
+/// @param body the payload; at most 65,536 bytes
+/// @param key the order key, of at most 128 characters; empty if the order does not matter.
+///     Messages from an outbox that have the same key arrive in order. A topic also uses it as the
+///     message's order key. For other targets, a key is allowed only with an outbox.
 public record Message(String id, Target target, Bytes body, String key) {
     public Message {
         TransactionIds.check("id of a message", id);
@@ -24,7 +24,7 @@ public record Message(String id, Target target, Bytes body, String key) {
         }
     }
 
-    /// A message with a random id.
+    /// Returns a message to this target, with a random id and an empty body.
     public static Message to(Target target) {
         return new Message(TransactionIds.random(), target, Bytes.EMPTY, "");
     }

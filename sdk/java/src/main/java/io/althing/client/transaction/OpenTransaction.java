@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A transaction that this program decides. Closing it without a call of [#commit()] rolls it back,
-/// so an exception does so, too.
+/// A running transaction that this application commits or rolls back. Closing it without
+/// [#commit()] rolls it back, so an exception in a `try` block causes a rollback.
 ///
 /// ```java
 /// try (OpenTransaction order = transactions.tcc()) {
@@ -21,8 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// }
 /// ```
 ///
-/// If this program fails before the decision, the cluster rolls back at the transaction's timeout.
-/// Several threads may call participants at the same time.
+/// If the application crashes before it decides, the cluster rolls back when the transaction times
+/// out. Several threads may call participants at the same time.
 public final class OpenTransaction implements AutoCloseable {
     /// The application's own call to a participant.
     ///
@@ -41,7 +41,10 @@ public final class OpenTransaction implements AutoCloseable {
     private final Map<String, BranchTries> tries = new ConcurrentHashMap<>();
     private volatile boolean isDecided;
 
-    /// @param isOwner whether this object decides
+    /// Wraps a transaction that has already begun.
+    ///
+    /// @param isOwner true if this application began the transaction and decides it; false if it
+    ///     only joined
     OpenTransaction(
             Transactions transactions, String id, TransactionKind kind, Collection<Branch> branches, boolean isOwner) {
         this.transactions = transactions;
@@ -55,11 +58,11 @@ public final class OpenTransaction implements AutoCloseable {
         return id;
     }
 
-    /// Adds a branch, so that the participant learns of the decision in any case. [#attempt] does
-    /// it, too. With TCC and XA, the cluster refuses a commit until an attempt with this branch has
-    /// succeeded or was refused.
+    /// Registers a branch, so that its participant is notified of the commit or rollback.
+    /// [#attempt] does this automatically. With TCC and XA, a commit is rejected until an attempt
+    /// for this branch has succeeded or been refused.
     ///
-    /// @throws RefusedException with the reason `DECIDED` if the time was up
+    /// @throws RefusedException with the reason `DECIDED` if the transaction has timed out
     public void add(Branch branch) {
         if (!branches.contains(branch)) {
             transactions.add(id, branch).await();
@@ -67,20 +70,21 @@ public final class OpenTransaction implements AutoCloseable {
         }
     }
 
-    /// Adds the branch, and then calls the participant: `try` of TCC.
+    /// Registers the branch, and then runs `attempt`, which makes the `try` call to the
+    /// participant.
     ///
-    /// After [Reply#refused], the transaction can be committed without this branch. After an
-    /// exception of the attempt or [Reply#retry], the participant may have reserved something:
-    /// [#commit()] is refused until an attempt with the same branch succeeds. A transaction from
-    /// [Transactions#join] is rolled back then, because the program that decides does not know it.
+    /// If the participant replies with [Reply#refused], the transaction can still be committed
+    /// without this branch. If `attempt` throws or returns [Reply#retry], the participant may have
+    /// reserved something, and [#commit()] is rejected until an attempt for the same branch
+    /// succeeds. A transaction from [Transactions#join] is rolled back in that case, because the
+    /// deciding application does not know of the failure.
     ///
-    /// Repeat an attempt only if the participant does not join the transaction, or gives its branches
-    /// the same names each time. Otherwise it reserves twice.
+    /// Repeat an attempt only if the participant does not join the transaction, or if it gives its
+    /// own branches the same names each time. Otherwise it reserves twice.
     ///
-    /// @param attempt gets the call to pass on: its [Call#headers()] to a participant elsewhere, or
-    ///     the call itself to a barrier in this program. If it throws an exception, so does this
-    ///     method
-    /// @throws RefusedException if the attempt returns a [Reply] that is not done
+    /// @param attempt makes the call. It sends [Call#headers()] to a remote participant, or passes
+    ///     the call to a local barrier. Its exceptions are rethrown.
+    /// @throws RefusedException if `attempt` returns a [Reply] other than done
     public <R, X extends Exception> R attempt(Branch branch, Attempt<R, X> attempt) throws X {
         add(branch);
         Call call = Call.of(id, branch.name(), kind, Call.Direction.TRY).input(branch.input());
@@ -110,7 +114,8 @@ public final class OpenTransaction implements AutoCloseable {
         }
     }
 
-    /// The program that decides may ignore the failure of its request to this one, and commit.
+    /// Rolls back a joined transaction unless the cluster has stored the outcome of this `try`.
+    /// Otherwise the deciding application could ignore the failure and commit.
     private void rollBackUnlessStored(BranchTries ofBranch, Branch branch) {
         try {
             ofBranch.awaitStored();
@@ -123,19 +128,25 @@ public final class OpenTransaction implements AutoCloseable {
         try {
             transactions.decide(id, false, reason).awaitUninterruptibly();
         } catch (AlthingException e) {
-            // Without a decision, the timeout does it.
+            // If no decision was stored, the transaction is rolled back when it times out.
         }
     }
 
-    /// Decides to commit. Returns when the decision is final; the cluster then calls the
-    /// participants until each has confirmed. [Transactions#whenOver] waits for that.
+    /// Commits the transaction, and returns when the decision is stored. The cluster then calls the
+    /// participants until each has confirmed; use [Transactions#whenOver] to wait for that.
     ///
-    /// @throws RefusedException with the reason `DECIDED` if it was rolled back, because the time
-    ///     was up or a program that joined has failed. With `TRY_UNKNOWN` if a program that
-    ///     joined has not reported the outcome of an attempt, and without a reason if an own
-    ///     [#attempt] is missing or its outcome is unknown: nothing is decided then
+    /// A [RefusedException] has one of these reasons:
+    ///
+    /// - `DECIDED`: the transaction was rolled back, because it timed out or an application that
+    ///   joined it failed.
+    /// - `TRY_UNKNOWN`: an application that joined has not reported the outcome of an attempt.
+    ///   Nothing is decided.
+    /// - No reason: one of this application's own attempts is missing or has an unknown outcome.
+    ///   Nothing is decided.
+    ///
+    /// @throws RefusedException if the transaction cannot be committed
     /// @throws UnknownOutcomeException if the cluster did not confirm the decision. The transaction
-    ///     is committed or will be rolled back: [Transactions#describe] tells
+    ///     is either committed or will be rolled back; [Transactions#describe] shows which.
     public void commit() {
         checkOwner();
         for (Branch each : branches) {
@@ -163,9 +174,9 @@ public final class OpenTransaction implements AutoCloseable {
         }
     }
 
-    /// Decides to roll back. Returns when the decision is final.
+    /// Rolls back the transaction, and returns when the decision is stored.
     ///
-    /// @param reason for people
+    /// @param reason an explanation that operators see
     public void rollback(String reason) {
         checkOwner();
         transactions.decide(id, false, reason).await();
@@ -178,8 +189,9 @@ public final class OpenTransaction implements AutoCloseable {
         }
     }
 
-    /// Rolls back, unless there is a decision, or [#commit()] had an unknown outcome. If the
-    /// cluster cannot be reached, it does so itself at the transaction's timeout.
+    /// Rolls back a transaction that this application began, unless it is already decided or
+    /// [#commit()] had an unknown outcome. If the cluster cannot be reached, it rolls back by
+    /// itself when the transaction times out.
     @Override
     public void close() {
         if (isOwner && !isDecided) {

@@ -12,8 +12,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/// Executes the calls to a worker in this program. It reconnects when the leader changes; calls
-/// whose replies are lost come again.
+/// Receives the cluster's calls for one worker name (see [Target#worker]), and runs their handler
+/// in this process. It reconnects when the leader changes. A call whose reply was lost is delivered
+/// again.
 public final class Participant implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Participant.class.getName());
     private static final int NO_CALLS = -1;
@@ -31,8 +32,9 @@ public final class Participant implements AutoCloseable {
 
     private final Condition idle = lock.newCondition();
 
-    /// Grows when a connection ends. The numbers of calls are those of one connection, so replies
-    /// to the calls of an earlier one are not sent.
+    /// The number of the current connection, which increases when a connection ends. Call numbers
+    /// are valid only on their own connection, so replies to calls from an earlier connection are
+    /// dropped.
     private long connection;
 
     private int running;
@@ -78,7 +80,7 @@ public final class Participant implements AutoCloseable {
         lock.lock();
         try {
             if (isStopping) {
-                // It was on its way.
+                // The call was already in transit when this participant stopped.
                 stream.send(response(Reply.retry("the program stops"), wire.getCall()));
                 return;
             }
@@ -116,7 +118,7 @@ public final class Participant implements AutoCloseable {
         return name;
     }
 
-    /// Returns whether the cluster sends calls to this program.
+    /// Returns whether this participant is connected and accepts calls.
     public boolean isConnected() {
         lock.lock();
         try {
@@ -126,7 +128,7 @@ public final class Participant implements AutoCloseable {
         }
     }
 
-    /// Accepts no further calls. The cluster makes them at other programs of this name.
+    /// Stops accepting calls. The cluster sends them to other participants with the same name.
     void stop() {
         lock.lock();
         try {

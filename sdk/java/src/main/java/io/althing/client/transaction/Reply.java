@@ -3,20 +3,22 @@ package io.althing.client.transaction;
 import io.althing.api.v1.ParticipantAnswer;
 import io.althing.client.kv.Bytes;
 
-/// What a participant responds to a [Call]. An exception means the same as [#retry].
+/// A participant's response to a [Call]. Throwing an exception has the same effect as [#retry].
 ///
-/// @param result for later steps of a saga; at most 65,536 bytes
-/// @param reason for people; it must not contain secrets
+/// @param result data that later steps of a saga receive; at most 65,536 bytes
+/// @param reason an explanation for operators, which must not contain secrets; it is truncated to
+///     1,024 characters
 public record Reply(Outcome outcome, Bytes result, String reason) {
     private static final int REASON_CHARS_MAX = 1_024;
 
     public enum Outcome {
-        /// It is done, now or before. For a check: the sender has committed.
+        /// The work was done, by this call or an earlier one. For a check, this means that the
+        /// sender has committed.
         DONE,
-        /// It cannot be done, and nothing has changed. A saga is rolled back. For a check: the
-        /// sender has not committed, and never will.
+        /// The work cannot be done, and nothing has changed. A saga is then rolled back. For a
+        /// check, this means that the sender has not committed and never will.
         REFUSED,
-        /// It may be done or not: the cluster calls again.
+        /// The outcome is uncertain, so the cluster retries the call.
         RETRY
     }
 

@@ -2,16 +2,17 @@ package io.althing.client.transaction;
 
 import java.time.Duration;
 
-/// When the cluster repeats a failed call. It never gives up a call after the decision; a call that
-/// keeps failing is shown to operators.
+/// Controls when the cluster retries a failed call to a participant. Once a transaction's outcome
+/// is final, the cluster never gives up; it shows operators the calls that keep failing.
 ///
-/// @param firstDelay after the first failure. Each further delay is twice as long
-/// @param stuckAfter a branch counts as stuck after this many failures in a row
-/// @param stepAttempts after this many failures of a step, a saga is rolled back; 0 to try until
-///     its timeout
+/// @param firstDelay the delay after the first failure; it doubles after each further failure, up
+///     to `maxDelay`
+/// @param stuckAfter the number of consecutive failures after which a branch is reported as stuck
+/// @param stepAttempts the number of failures of one step after which a saga is rolled back; 0 to
+///     retry until the saga times out
 public record RetryPolicy(Duration firstDelay, Duration maxDelay, int stuckAfter, int stepAttempts) {
-    /// First after 500 ms, at most every 60 s; stuck after 10 failures; steps are tried until the
-    /// timeout.
+    /// The default policy. Delays grow from 500 ms to 60 s, a branch is stuck after 10 failures,
+    /// and saga steps are retried until the timeout.
     public static final RetryPolicy DEFAULT = new RetryPolicy(Duration.ofMillis(500), Duration.ofSeconds(60), 10, 0);
 
     public RetryPolicy {

@@ -6,9 +6,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Steps that the cluster runs one after another. If one is refused, the cluster undoes it and
-/// those before it, in reverse order. Give each step that changes something a compensation, also
-/// the last one: it may take effect without a response.
+/// A sequence of steps that the cluster runs in order. If a step is refused, the cluster
+/// compensates it and all earlier steps, in reverse order. Give every step that changes something a
+/// compensation, even the last step, because it may take effect without a response.
 ///
 /// ```java
 /// Saga transfer = Saga.of("transfer-17")
@@ -20,10 +20,10 @@ import java.util.Set;
 ///                 .input("{\"account\": 2, \"amount\": 100}"));
 /// ```
 ///
-/// @param id unique in the cluster; 1 to 128 characters. To start a saga again with the same id has
-///     no effect, so use the id of what it is about
-/// @param stages the steps of a stage run at the same time, after those of the stage before; at
-///     most 100 steps in all
+/// @param id an id that is unique in the cluster, of 1 to 128 characters. Starting the same saga
+///     again has no effect, so derive the id from the business operation, such as an order number.
+/// @param stages the stages, which run in order; the steps within a stage run concurrently. A saga
+///     has at most 100 steps.
 public record Saga(String id, List<List<Branch>> stages) {
     private static final int STEPS_MAX = 100;
 
@@ -48,14 +48,14 @@ public record Saga(String id, List<List<Branch>> stages) {
         return new Saga(id, List.of());
     }
 
-    /// Adds a step that runs after those before.
+    /// Returns a copy with one more step, which runs after all previous steps.
     public Saga step(Branch step) {
         List<List<Branch>> all = new ArrayList<>(stages);
         all.add(List.of(step));
         return new Saga(id, all);
     }
 
-    /// Adds a step that runs at the same time as the one before.
+    /// Returns a copy with one more step, which runs concurrently with the previous step.
     public Saga alongside(Branch step) {
         if (stages.isEmpty()) {
             return step(step);

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <T> type of the input
 public final class SagaDefinition<T> {
-    /// The code of a step or of its compensation. It gets the input of the saga, and returns and
-    /// throws what a [CallHandler] does.
+    /// The code of a step or of its compensation. It receives the saga's input. Its reply and
+    /// exceptions mean the same as those of a [CallHandler].
     ///
-    /// @param <T> type of the input
+    /// @param <T> the type of the input
     @FunctionalInterface
     public interface Action<T> {
         Reply run(Call call, T input) throws Exception;
@@ -46,20 +46,23 @@ public final class SagaDefinition<T> {
         this.steps = steps;
     }
 
-    /// @param name the same in all instances of the program; 1 to 128 characters
+    /// Returns a definition without steps.
+    ///
+    /// @param name the worker name, which must be the same in all instances of the application; 1
+    ///     to 128 characters
     public static <T> SagaDefinition<T> of(String name, Codec<T> codec) {
         TransactionIds.check("name of a participant", name);
         return new SagaDefinition<>(name, codec, List.of());
     }
 
-    /// Adds a step that runs after those before.
+    /// Returns a copy with one more step, which runs after all previous steps.
     ///
-    /// @param backward undoes it; null if there is nothing to undo
+    /// @param backward the step's compensation; null if there is nothing to undo
     public SagaDefinition<T> step(String step, Action<T> forward, @Nullable Action<T> backward) {
         return with(new Step<>(step, forward, backward, false));
     }
 
-    /// Adds a step that runs at the same time as the one before.
+    /// Returns a copy with one more step, which runs concurrently with the previous step.
     public SagaDefinition<T> alongside(String step, Action<T> forward, @Nullable Action<T> backward) {
         return with(new Step<>(step, forward, backward, true));
     }
@@ -95,7 +98,8 @@ public final class SagaDefinition<T> {
         return saga;
     }
 
-    /// Returns what executes the steps. [Transactions#participate(SagaDefinition)] connects it.
+    /// Returns the handler that runs the steps. [Transactions#participate(SagaDefinition)]
+    /// registers it with the cluster.
     public CallHandler handler() {
         Map<String, CallHandler> handlers = new TreeMap<>();
         for (Step<T> step : steps) {

@@ -4,11 +4,12 @@ import io.althing.api.v1.BranchCall;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/// What the cluster calls: a participant, and an action there.
+/// The destination of a call from the cluster: a participant's address and an action at that
+/// participant.
 ///
-/// @param address `http://…` or `https://…`, `grpc://host:port`, `worker:NAME`, or `topic:NAME`
-/// @param action empty if the address says it
-/// @param timeout after it, the call counts as failed and is repeated; 1 ms to 10 minutes
+/// @param address `http://…`, `https://…`, `grpc://host:port`, `worker:NAME` or `topic:NAME`
+/// @param action the name of the action; empty if the address alone identifies it
+/// @param timeout the time after which a call counts as failed and is retried; 1 ms to 10 minutes
 public record Target(String address, String action, Duration timeout) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration TIMEOUT_MAX = Duration.ofMinutes(10);
@@ -20,7 +21,8 @@ public record Target(String address, String action, Duration timeout) {
         }
     }
 
-    /// A POST request to this URL. docs/use/transactions.md describes its headers and responses.
+    /// Returns a target that receives calls as POST requests to this URL. docs/use/transactions.md
+    /// describes the headers and responses.
     public static Target url(String url) {
         if (!URL.matcher(url).matches()) {
             throw new IllegalArgumentException("not a URL that the cluster can call: '" + url
@@ -29,21 +31,23 @@ public record Target(String address, String action, Duration timeout) {
         return new Target(url, "", TIMEOUT);
     }
 
-    /// An action of the programs that take part under this name, see [Transactions#participate].
+    /// Returns a target that is served by the applications which have called
+    /// [Transactions#participate] with this name.
     public static Target worker(String participant, String action) {
         return new Target("worker:" + participant, action, TIMEOUT);
     }
 
-    /// Sends the input as a message to a topic, once. With a [Message], an outbox or [Transactions#prepare],
-    /// the topic gets it if and only if its sender has committed. [Message#key] and [Branch#orderKey]
-    /// set its order key. A topic cannot be the target of a compensation or a check.
+    /// Returns a target that publishes the call's input to a topic, exactly once. With an outbox or
+    /// [Transactions#prepare], the topic receives the message if and only if the sender has
+    /// committed. [Message#key] or [Branch#orderKey] sets its order key. A topic cannot be the
+    /// target of a compensation or a check.
     public static Target topic(String name) {
         return new Target("topic:" + name, "", TIMEOUT);
     }
 
-    /// A server that implements `althing.v1.Participant`.
+    /// Returns a target for a gRPC server that implements `althing.v1.Participant`.
     ///
-    /// @param endpoint `host:port`
+    /// @param endpoint the server's `host:port`
     public static Target grpc(String endpoint, String action) {
         return new Target("grpc://" + endpoint, action, TIMEOUT);
     }

@@ -21,21 +21,21 @@ public final class TransactionAdmin {
         this.rpc = rpc;
     }
 
-    /// A part of a list.
+    /// One page of the list of transactions.
     ///
-    /// @param next continues the list; empty at its end
+    /// @param next the token of the next page; empty on the last page
     public record Page(List<TransactionSummary> transactions, String next) {
         public Page {
             transactions = List.copyOf(transactions);
         }
     }
 
-    /// Lists transactions in the order of their ids.
+    /// Returns one page of the transactions, ordered by id.
     ///
-    /// @param state null for all
-    /// @param isStuck only those with a branch whose calls keep failing
-    /// @param page `next` of the last page; empty to begin
-    /// @param limit at most 1,000
+    /// @param state the state to select; null for all states
+    /// @param isStuck true to list only transactions with a branch whose calls keep failing
+    /// @param page [Page#next()] of the previous page; empty for the first page
+    /// @param limit the maximum number of transactions, at most 1,000
     public Answer<Page> list(TransactionSummary.@Nullable State state, boolean isStuck, String page, int limit) {
         ListTransactionsRequest.Builder request = ListTransactionsRequest.newBuilder()
                 .setOnlyStuck(isStuck)
@@ -55,10 +55,10 @@ public final class TransactionAdmin {
                         found.getNextPage()));
     }
 
-    /// Makes the next call of a branch at once.
+    /// Retries the pending call of a branch now, without waiting for its retry delay.
     ///
-    /// @param branch empty for all
-    /// @return the revision
+    /// @param branch the branch's name; empty for all branches
+    /// @return the revision of the change
     public Answer<Long> retry(String id, String branch) {
         RetryBranchRequest request =
                 RetryBranchRequest.newBuilder().setId(id).setBranch(branch).build();
@@ -66,11 +66,11 @@ public final class TransactionAdmin {
                 TransactionsGrpc.getRetryMethod(), request, RetryMode.DEDUPLICATED, changed -> changed.getRevision());
     }
 
-    /// Takes a branch as finished. Do its work at the participant by hand first: no call will be
-    /// made.
+    /// Marks a branch as finished, so that the cluster stops calling it. First do the branch's work
+    /// at the participant by hand.
     ///
-    /// @param reason for the audit log; required
-    /// @return the revision
+    /// @param reason an explanation for the audit log; required
+    /// @return the revision of the change
     public Answer<Long> resolve(String id, String branch, String reason) {
         ResolveBranchRequest request = ResolveBranchRequest.newBuilder()
                 .setId(id)
@@ -81,12 +81,13 @@ public final class TransactionAdmin {
                 TransactionsGrpc.getResolveMethod(), request, RetryMode.DEDUPLICATED, changed -> changed.getRevision());
     }
 
-    /// Decides in place of the application. Fails with [io.althing.client.error.RefusedException]
-    /// if it was decided otherwise; only a saga can be rolled back after the decision to commit.
+    /// Commits or rolls back a transaction on behalf of its application. Fails with
+    /// [io.althing.client.error.RefusedException] if the opposite decision was already made. The
+    /// one exception is a saga, which can still be rolled back while it is committing.
     ///
-    /// @param isCommit otherwise the transaction is rolled back
-    /// @param reason for the audit log
-    /// @return the revision
+    /// @param isCommit true to commit; false to roll back
+    /// @param reason an explanation for the audit log
+    /// @return the revision of the change
     public Answer<Long> decide(String id, boolean isCommit, String reason) {
         DecideTransactionRequest request = DecideTransactionRequest.newBuilder()
                 .setId(id)

@@ -21,7 +21,8 @@ public record TransactionDescription(TransactionSummary summary, List<BranchDesc
         return summary.state();
     }
 
-    /// Returns whether all its branches are done. False also for a transaction that is not over.
+    /// Returns whether the transaction has committed and all its branches are done. Returns false
+    /// while it is still running.
     public boolean isCommitted() {
         return summary.state() == TransactionSummary.State.COMMITTED;
     }

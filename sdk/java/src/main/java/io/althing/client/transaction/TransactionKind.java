@@ -1,13 +1,13 @@
 package io.althing.client.transaction;
 
-/// How a transaction reaches its end.
+/// The protocol that a transaction follows.
 public enum TransactionKind {
     /// The cluster runs steps, and undoes them if one is refused.
     SAGA,
     /// The application calls `try` of each participant; the cluster calls `confirm` or `cancel`.
     TCC,
-    /// The application prepares branches in databases; the cluster has them committed or rolled
-    /// back.
+    /// Two-phase commit: the application prepares branches in databases, and the cluster ensures
+    /// that all are committed or all are rolled back.
     XA,
     /// A message is delivered if its sender has committed.
     MESSAGE,

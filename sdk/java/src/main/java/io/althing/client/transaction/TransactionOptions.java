@@ -2,12 +2,13 @@ package io.althing.client.transaction;
 
 import java.time.Duration;
 
-/// Options of the transactions that a program begins.
+/// The options for the transactions that an application begins.
 ///
-/// @param application for people and permissions: a user needs permissions for
-///     `transaction/APPLICATION/ID`; 1 to 128 characters
-/// @param timeout from the beginning. A transaction without a decision is rolled back then, and so
-///     is a saga that is not done. The sender of a message is asked then
+/// @param application the application's name, of 1 to 128 characters. Operators see it, and the
+///     user needs permissions for `transaction/APPLICATION/ID`.
+/// @param timeout the time limit, counted from the start. When it expires, an undecided transaction
+///     or an unfinished saga is rolled back. For a prepared message, the cluster instead asks the
+///     sender whether it has committed.
 public record TransactionOptions(String application, Duration timeout, RetryPolicy retryPolicy) {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -18,7 +19,7 @@ public record TransactionOptions(String application, Duration timeout, RetryPoli
         }
     }
 
-    /// 60 s, [RetryPolicy#DEFAULT].
+    /// Returns options with a timeout of 60 s and [RetryPolicy#DEFAULT].
     public static TransactionOptions of(String application) {
         return new TransactionOptions(application, TIMEOUT, RetryPolicy.DEFAULT);
     }

@@ -3,16 +3,19 @@ package io.althing.client.transaction;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction without its branches.
+/// The status of a transaction, without the details of its branches.
 ///
-/// @param user who began it; empty if authentication was off
-/// @param deadline when it is rolled back, or its sender is asked; null for none
-/// @param ended null until it is over. It is deleted some time later, by default after 24 hours
-/// @param reason why it was rolled back, or finished by hand; empty if there is none
-/// @param branches number of branches
-/// @param stuck number of branches whose calls keep failing
-/// @param check who is asked whether the sender of a prepared message has committed; null for none
-/// @param checks how often the sender was asked
+/// @param user the user who began the transaction; empty if authentication was disabled
+/// @param deadline when the transaction is rolled back, or a message's sender is asked for the
+///     outcome; null for none
+/// @param ended when the transaction ended; null while it runs. By default it is deleted 24 hours
+///     later.
+/// @param reason why it was rolled back or finished by hand; otherwise empty
+/// @param branches the number of branches
+/// @param stuck the number of branches whose calls keep failing
+/// @param check the target that is asked whether a prepared message's sender has committed; null
+///     for none
+/// @param checks how many times that target was asked
 public record TransactionSummary(
         String id,
         TransactionKind kind,
@@ -28,13 +31,14 @@ public record TransactionSummary(
         RetryPolicy retryPolicy,
         @Nullable Target check,
         int checks) {
-    /// Where a transaction is.
+    /// The state of a transaction.
     public enum State {
         /// There is no decision yet.
         ACTIVE,
-        /// The cluster makes the forward calls. A saga can still be rolled back.
+        /// The cluster is running the saga's steps, confirming the branches or delivering the
+        /// message. A saga can still be rolled back.
         COMMITTING,
-        /// The cluster makes the backward calls.
+        /// The cluster is compensating or cancelling the branches.
         ROLLING_BACK,
         COMMITTED,
         ROLLED_BACK;
@@ -62,7 +66,7 @@ public record TransactionSummary(
                 wire.getChecks());
     }
 
-    /// @param millis 0 for none
+    /// Converts epoch milliseconds to an instant, and 0 to null.
     static @Nullable Instant instant(long millis) {
         return millis == 0 ? null : Instant.ofEpochMilli(millis);
     }

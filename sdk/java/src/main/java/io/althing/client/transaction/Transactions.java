@@ -49,7 +49,7 @@ public final class Transactions implements AutoCloseable {
     private final TransactionOptions options;
     private final Set<Participant> participants;
 
-    /// With the application `default`.
+    /// Creates an instance that begins transactions under the application name `default`.
     public Transactions(Rpc rpc) {
         this(rpc, TransactionOptions.of("default"), ConcurrentHashMap.newKeySet());
     }
@@ -72,9 +72,10 @@ public final class Transactions implements AutoCloseable {
         return start(saga).then(this::whenOver);
     }
 
-    /// Starts a saga. Completes with its id when the cluster has stored it: it will run to its end.
+    /// Starts a saga, and completes with its id once the cluster has stored it. From then on, the
+    /// cluster runs the saga to its end.
     ///
-    /// Fails with [RefusedException] if there is another saga with this id.
+    /// Fails with [RefusedException] if a different saga has this id.
     public Answer<String> start(Saga saga) {
         return begin(TransactionKind.SAGA, saga.id(), saga.toWire(), true);
     }
@@ -102,7 +103,8 @@ public final class Transactions implements AutoCloseable {
         return new Answer<>(sent, rpc.callbacks());
     }
 
-    /// The same message may have been sent before with other options.
+    /// Handles a duplicate id. The send succeeds if the id belongs to a message that is being or
+    /// was delivered, because the same message may have been sent before with other options.
     private void completeIfSent(String id, RefusedException refusal, CompletableFuture<String> sent) {
         describe(id).directly((found, failure) -> {
             if (found == null) {
@@ -123,10 +125,11 @@ public final class Transactions implements AutoCloseable {
         return tcc(TransactionIds.random(), branches);
     }
 
-    /// Begins a TCC transaction.
+    /// Begins a TCC (try, confirm, cancel) transaction. Blocks until the cluster has stored it.
     ///
-    /// @param id unique in the cluster; 1 to 128 characters
-    /// @param branches if they are given here, to call their participants costs no further request
+    /// @param id an id that is unique in the cluster; 1 to 128 characters
+    /// @param branches branches to register now, which saves one request each in
+    ///     [OpenTransaction#attempt]
     public OpenTransaction tcc(String id, Branch... branches) {
         return open(TransactionKind.TCC, id, branches);
     }
@@ -140,16 +143,17 @@ public final class Transactions implements AutoCloseable {
         return new OpenTransaction(this, id, kind, all, true);
     }
 
-    /// Joins a TCC transaction that another program decides: its id came with a call of `try`, and
-    /// this program calls further participants.
+    /// Joins a TCC transaction that another application began and will decide. Use this in a
+    /// participant that has received a `try` call and must call further participants.
     public OpenTransaction join(Call call) {
         return new OpenTransaction(this, call.transaction(), call.kind(), List.of(), false);
     }
 
-    /// Stores a message that is delivered if the returned transaction is committed. Without a
-    /// decision within the timeout, the cluster asks the sender.
+    /// Stores a message that is delivered only if the returned transaction is committed. If there
+    /// is no decision before the timeout, the cluster asks the sender.
     ///
-    /// @param check where to ask whether the sender has committed. See [Call.Direction#CHECK]
+    /// @param check the target that the cluster asks whether the sender has committed; see
+    ///     [Call.Direction#CHECK]
     public OpenTransaction prepare(Message message, Target check) {
         TransactionIds.check("id of a message", message.id());
         BeginTransactionRequest request = request(
@@ -216,10 +220,10 @@ public final class Transactions implements AutoCloseable {
         return response.map(TransactionChangeResponse::getRevision);
     }
 
-    /// Reads a transaction.
+    /// Reads the status of a transaction.
     ///
-    /// Fails with [io.althing.client.error.NotFoundException] if there is none, or if it was over
-    /// some time ago, by default 24 hours.
+    /// Fails with [io.althing.client.error.NotFoundException] if the transaction does not exist. By
+    /// default, a transaction is deleted 24 hours after it has ended.
     public Answer<TransactionDescription> describe(String id) {
         return get(rpc, id, Duration.ZERO);
     }
@@ -257,17 +261,17 @@ public final class Transactions implements AutoCloseable {
         return rpc.ask(TransactionsGrpc.getGetMethod(), request, RetryMode.READ, TransactionDescription::of);
     }
 
-    /// Executes calls to a worker in this program until it is closed, up to 16 at the same time.
-    /// See [Target#worker].
+    /// Starts a participant that handles up to 16 calls at a time for a worker name, until it is
+    /// closed. See [Target#worker].
     public Participant participate(String name, CallHandler handler) {
         return participate(name, CONCURRENCY, handler);
     }
 
-    /// Executes calls to a worker in this program until it is closed. Returns at once. Several
-    /// programs of the same name share the calls.
+    /// Starts a participant that handles the calls for a worker name until it is closed, and
+    /// returns immediately. Participants with the same name share the calls.
     ///
-    /// @param name 1 to 128 characters
-    /// @param concurrency maximum number of calls at the same time
+    /// @param name the worker name; 1 to 128 characters
+    /// @param concurrency the maximum number of concurrent calls
     public Participant participate(String name, int concurrency, CallHandler handler) {
         TransactionIds.check("name of a participant", name);
         Participant participant = new Participant(rpc, name, concurrency, handler, participants::remove);
@@ -280,8 +284,9 @@ public final class Transactions implements AutoCloseable {
         return participate(saga.name(), saga.handler());
     }
 
-    /// Judges a call to a participant that has no database with transactions. The cluster stores
-    /// that the call has come, before its work begins.
+    /// Records a call in a barrier that the cluster stores, and returns what the participant should
+    /// do with it. Call this before starting the work. It is meant for participants that have no
+    /// transactional database.
     ///
     /// ```java
     /// Reply charge(Call call) {
@@ -293,8 +298,8 @@ public final class Transactions implements AutoCloseable {
     /// }
     /// ```
     ///
-    /// Fails with [RefusedException] and the reason `NOT_TRIED` for a `confirm` whose `try` has not
-    /// entered. Let the handler throw it: the branch is then listed as stuck.
+    /// Fails with [RefusedException] and the reason `NOT_TRIED` for a `confirm` whose `try` was not
+    /// recorded. Let the handler throw this exception, so that the branch is listed as stuck.
     public Answer<BarrierEntry> enter(Call call) {
         boolean isUndo = call.direction() == Call.Direction.BACKWARD;
         EnterBarrierRequest request = EnterBarrierRequest.newBuilder()
@@ -316,8 +321,8 @@ public final class Transactions implements AutoCloseable {
                         "TOO_LATE", BarrierEntry.TOO_LATE));
     }
 
-    /// Returns an answer that succeeds also if the cluster refuses the request for one of these
-    /// reasons.
+    /// Returns an answer in which a rejection with one of the given reasons becomes the mapped
+    /// value.
     private <T> Answer<T> unlessRefused(Answer<T> answer, Map<String, T> byReason) {
         CompletableFuture<T> result = new CompletableFuture<>();
         answer.directly((value, failure) -> {

@@ -7,9 +7,9 @@ import java.util.Optional;
 
 /// A change of a key.
 ///
-/// @param entry the key after the change; for a deletion without a value, at the revision of the
-///     deletion
-/// @param previous the previous value, if it was requested, existed, and is not compacted
+/// @param entry the key after the change. For a deletion, it has no value, and its `modRevision` is
+///     the revision of the deletion.
+/// @param previous the previous value, if it was requested, existed, and has not been compacted
 public record WatchEvent(Kind kind, KeyValue entry, Optional<KeyValue> previous) {
     /// The kinds of changes.
     public enum Kind {

@@ -7,18 +7,18 @@ import java.util.List;
 /// client requests no more events from the server.
 @FunctionalInterface
 public interface WatchListener {
-    /// Events in the order of their revisions. All events of one revision come together.
+    /// Receives events in revision order. All events of one revision arrive in the same call.
     void onEvents(List<WatchEvent> events);
 
-    /// The watch has started: all events from `revision` on will be delivered. Called once.
+    /// Called once, when the watch has started. All events from `revision` on will be delivered.
     default void onStarted(long revision) {}
 
-    /// All events up to `revision` have been delivered. Called now and then while there are none,
-    /// and after [Watcher#askProgress].
+    /// Reports that all events up to `revision` have been delivered. It is called periodically
+    /// while there are no events, and after [Watcher#askProgress].
     default void onProgress(long revision) {}
 
-    /// The watch ended without having been closed, and delivers no more events. With a
-    /// [io.althing.client.error.CompactedException] events were missed: read the keys again and
-    /// watch from there.
+    /// Called when the watch has failed and will deliver no more events. It is not called when the
+    /// watcher itself is closed. After a [io.althing.client.error.CompactedException], events were
+    /// missed: read the keys again and start a new watch from that revision.
     default void onEnd(AlthingException failure) {}
 }

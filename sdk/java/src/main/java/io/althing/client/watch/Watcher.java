@@ -25,14 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A watch that continues at another member after a failure.
+/// A running watch. If its member fails, it continues at another member without losing or repeating
+/// events.
 ///
-/// It is exact because of one number: the first revision that has not been received. It advances
-/// when a message arrives, before the listener is called, and each new stream starts there. A
-/// server never splits a revision between messages, so no revision is received in part.
+/// The watcher tracks the first revision that it has not received, and starts each new stream
+/// there. That revision advances when a message arrives, before the listener is called. A server
+/// never splits a revision across messages, so no revision is received in part.
 ///
-/// Only one stream exists at a time: the next one is opened when the last one ends. So one thread
-/// at a time uses the fields.
+/// Only one stream exists at a time, so only one thread at a time updates the fields.
 public final class Watcher implements AutoCloseable {
     private static final long PAUSE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int DOUBLINGS_MAX = 6;
@@ -121,7 +121,7 @@ public final class Watcher implements AutoCloseable {
         sequentialExecutor.execute(() -> listener.onEnd(failure));
     }
 
-    /// One stream.
+    /// Handles the responses of one stream to one member.
     private final class Connection extends ClientCall.Listener<WatchResponse> {
         private final ScheduledTask impatience = rpc.after(CREATE_NANOS, this::giveUp);
 

@@ -19,7 +19,8 @@ public final class Watches {
         return watcher;
     }
 
-    /// Returns a reader for events.
+    /// Starts a watch whose events the caller pulls with blocking calls. The caller must close the
+    /// reader.
     public WatchReader read(Watch watch) {
         return new WatchReader(this, watch);
     }

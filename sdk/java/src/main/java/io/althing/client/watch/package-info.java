@@ -1,4 +1,5 @@
-/// Events of keys from a given revision on, independent of single members.
+/// Watches, which deliver the changes of keys from a given revision on. A watch survives the
+/// failure of its member without losing or repeating events.
 @NullMarked
 package io.althing.client.watch;
 

@@ -5,12 +5,13 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Locale;
 
-/// Where databases differ.
+/// The SQL that differs between the supported databases.
 enum Dialect {
     POSTGRESQL("postgresql", "INSERT INTO %s ON CONFLICT DO NOTHING", ""),
-    /// Also MariaDB. Its default isolation level reads old rows without the lock.
+    /// MySQL and MariaDB. At their default isolation level, a query sees the latest rows only if it
+    /// locks them.
     MYSQL("mysql", "INSERT IGNORE INTO %s", " LOCK IN SHARE MODE"),
-    /// Also databases that are not known here, and understand the same statements.
+    /// H2, and the fallback for unknown databases.
     H2("h2", "INSERT INTO %s", "");
 
     /// The class of SQL states for violated constraints.
@@ -34,7 +35,7 @@ enum Dialect {
         return product.contains("mysql") || product.contains("mariadb") ? MYSQL : H2;
     }
 
-    /// Name of the file that creates the tables.
+    /// Returns the name of the SQL file that creates the tables.
     String script() {
         return script + ".sql";
     }
@@ -58,8 +59,8 @@ enum Dialect {
         }
     }
 
-    /// Returns the query for rows as they are now, also if the transaction began before they
-    /// changed.
+    /// Adapts a query so that it reads the latest committed rows, even if they changed after the
+    /// transaction began.
     String latest(String query) {
         return query + latest;
     }

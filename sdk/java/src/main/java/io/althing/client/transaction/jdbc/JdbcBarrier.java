@@ -14,9 +14,9 @@ import java.time.Instant;
 import java.util.Optional;
 import javax.sql.DataSource;
 
-/// Makes each call to a participant take effect once, in the right order, although calls arrive
-/// repeatedly, late, and for work that was never done. A row in `althing_barriers` is written in
-/// the same database transaction as the work.
+/// Protects a participant against calls that are duplicated, arrive late, or undo work that was
+/// never done. It records each call in the table `althing_barriers`, in the same database
+/// transaction as the work, so that each call takes effect once and in the right order.
 ///
 /// ```java
 /// JdbcBarrier barrier = new JdbcBarrier(dataSource);
@@ -31,12 +31,12 @@ import javax.sql.DataSource;
 ///
 /// | call | what happens |
 /// |---|---|
-/// | the first one | the work |
-/// | the same again | nothing; the same reply as before |
-/// | undo of work that is done | the work |
-/// | undo of work that was not done | nothing; the work is refused if it comes later |
-/// | work that was undone, again | nothing; it is refused |
-/// | `confirm` without a successful `try` | nothing; it is refused, and the branch gets stuck |
+/// | a first call | The work runs. |
+/// | a duplicate call | The earlier reply is returned. |
+/// | an undo of completed work | The undo runs. |
+/// | an undo of work that was not done | Nothing runs, and the work is refused if it arrives later. |
+/// | a call whose work was undone | The call is refused. |
+/// | `confirm` without a successful `try` | The call is refused, and the branch gets stuck. |
 public final class JdbcBarrier {
     private static final String INSERT =
             "althing_barriers (transaction_id, branch, direction, outcome) VALUES (?, ?, ?, ?)";
@@ -49,12 +49,12 @@ public final class JdbcBarrier {
             + " to confirm: do its work by hand, then use `ctl tx resolve`";
     private static final String DELETE = "DELETE FROM althing_barriers WHERE created < ?";
 
-    /// What a row says of the work of its direction.
+    /// The outcome that a barrier row records for one direction of a branch.
     private enum Outcome {
         DONE,
-        /// The participant has refused it for good.
+        /// The participant has refused the call permanently.
         REFUSED,
-        /// It was undone before it came.
+        /// The undo arrived first, so the work must not run.
         CLOSED
     }
 
@@ -62,15 +62,17 @@ public final class JdbcBarrier {
 
     private final DataSource dataSource;
 
-    /// @param dataSource of the database in which the work is done. It needs the tables of
+    /// Creates a barrier.
+    ///
+    /// @param dataSource the database in which the work is done; it needs the tables of
     ///     [JdbcSchema]
     public JdbcBarrier(DataSource dataSource) {
         this.dataSource = dataSource;
     }
 
-    /// Does the work for a call in a database transaction, unless it was done before or must not be
-    /// done. Commits if the reply is done; otherwise, and after an exception, rolls back. Answers
-    /// the question to the sender of a message as [#check] does.
+    /// Runs the work for a call in a new database transaction, unless the call is a duplicate or
+    /// late. The transaction commits if the work replies with done. It rolls back after any other
+    /// reply or an exception. A [Call.Direction#CHECK] call is answered by [#check] instead.
     public <X extends Exception> Reply run(Call call, JdbcWork<Reply, X> work) throws X, SQLException {
         if (call.direction() == Call.Direction.CHECK) {
             return check(call.transaction());
@@ -92,12 +94,12 @@ public final class JdbcBarrier {
         return refuse(call, reply);
     }
 
-    /// Judges a call within the caller's database transaction. For code that begins and ends it
-    /// itself; otherwise use [#run].
+    /// Records a call within the caller's database transaction, and decides whether its work must
+    /// run. Use this if you manage the transaction yourself; otherwise use [#run].
     ///
-    /// - Empty: do the work, [#store] the reply, and commit. If the work is refused, roll back, and
-    ///   then call [#refuse].
-    /// - Otherwise: commit without the work, and return this reply.
+    /// - If the result is empty, do the work, [#store] the reply, and commit. If the work is
+    ///   refused, roll back and then call [#refuse].
+    /// - Otherwise, commit without doing the work, and send the returned reply.
     ///
     /// @throws IllegalStateException if the connection is in auto-commit mode
     public Optional<Reply> enter(Connection connection, Call call) throws SQLException {
@@ -123,11 +125,11 @@ public final class JdbcBarrier {
         return isTried || isDone ? Optional.empty() : Optional.of(Reply.done());
     }
 
-    /// Stores the reply to a call, so that the same call gets the same reply. Part of the
-    /// transaction in which the work was done.
+    /// Stores the reply to a call, so that a duplicate call gets the same reply. Call this in the
+    /// transaction that did the work.
     ///
-    /// @throws SQLException also if the database has rolled back after an error that the work has
-    ///     ignored. The commit would not report that
+    /// @throws SQLException if the update fails, or if the database has already rolled back after
+    ///     an error that the work ignored. The commit would not report such a rollback.
     public void store(Connection connection, Call call, Reply reply) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(UPDATE)) {
             statement.setBytes(1, reply.result().toArray());
@@ -141,11 +143,12 @@ public final class JdbcBarrier {
         }
     }
 
-    /// Stores that a participant has refused a call, after its transaction was rolled back. Without
-    /// that, the same call could come again, late, and succeed. Nothing would undo it if the branch
-    /// has no backward call.
+    /// Records that the participant has refused a call. Call this after rolling back the work's
+    /// transaction. Otherwise a delayed duplicate of the call could still succeed, and nothing
+    /// would undo it if the branch has no backward call.
     ///
-    /// @return the reply to send: another one if the same call has succeeded meanwhile
+    /// @return the reply to send, which differs from `reply` if a duplicate of the call has
+    ///     succeeded meanwhile
     public Reply refuse(Call call, Reply reply) throws SQLException {
         // Other calls are repeated until they succeed.
         boolean isFinal = call.direction() == Call.Direction.TRY
@@ -167,17 +170,18 @@ public final class JdbcBarrier {
         }
     }
 
-    /// Stores, in the caller's database transaction, that it is the one that a message depends on.
-    /// See [io.althing.client.transaction.Transactions#prepare]; [MessageSender] does it all.
+    /// Marks the caller's database transaction as the one on which a prepared message depends; see
+    /// [io.althing.client.transaction.Transactions#prepare]. [MessageSender] does this for you.
     ///
-    /// @return false if this message must not be sent: roll back. Either it was sent before, or the
-    ///     cluster has asked for it and got the answer that it was not sent
+    /// @return false if the caller must roll back. Either the message was sent before, or [#check]
+    ///     has already told the cluster that it was not sent.
     public boolean enterSender(Connection connection, String message) throws SQLException {
         return enter(connection, sender(message)).isEmpty();
     }
 
-    /// Answers whether the transaction that a message depends on was committed. Waits for one that
-    /// is open. If there is none, a later one is refused by [#enterSender].
+    /// Tells the cluster whether the database transaction on which a message depends has committed.
+    /// If that transaction is still open, waits for it to end. If it has not committed,
+    /// [#enterSender] rejects any later attempt.
     public Reply check(String message) throws SQLException {
         try (LocalTransaction local = LocalTransaction.begin(dataSource)) {
             Dialect dialect = Dialect.of(local.connection());
@@ -191,8 +195,8 @@ public final class JdbcBarrier {
         return Call.of(message, "", TransactionKind.MESSAGE, Call.Direction.FORWARD);
     }
 
-    /// Deletes old rows. Keep them longer than calls can come: a week, unless transactions are
-    /// stuck for longer.
+    /// Deletes barrier rows that are older than `age`. Keep rows for as long as duplicate calls can
+    /// arrive. A week is enough unless transactions stay stuck for longer.
     ///
     /// @return the number of deleted rows
     public int deleteOlderThan(Duration age) throws SQLException {
@@ -205,9 +209,9 @@ public final class JdbcBarrier {
         }
     }
 
-    /// Refuses work that has not been done.
+    /// Blocks the work of this direction from running later, unless it has already been done.
     ///
-    /// @return false if it has been done
+    /// @return false if the work has already been done
     private static boolean close(Dialect dialect, Connection connection, Call call, Call.Direction direction)
             throws SQLException {
         return insert(dialect, connection, call, direction, Outcome.CLOSED)

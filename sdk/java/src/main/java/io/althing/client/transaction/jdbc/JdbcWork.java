@@ -2,11 +2,11 @@ package io.althing.client.transaction.jdbc;
 
 import java.sql.Connection;
 
-/// Work in a database transaction that this SDK begins and ends: it must neither commit nor roll
-/// back.
+/// Work that runs inside a database transaction which the SDK manages. The work must neither commit
+/// nor roll back.
 ///
-/// @param <R> type of the result
-/// @param <X> type of the checked exceptions
+/// @param <R> the type of the result
+/// @param <X> the type of the checked exceptions
 @FunctionalInterface
 public interface JdbcWork<R, X extends Exception> {
     R run(Connection connection) throws X;

@@ -19,7 +19,7 @@ final class LocalTransaction implements AutoCloseable {
         connection.setAutoCommit(false);
     }
 
-    /// Begins one with the isolation level of the data source.
+    /// Begins a transaction with the data source's default isolation level.
     static LocalTransaction begin(DataSource dataSource) throws SQLException {
         Connection connection = dataSource.getConnection();
         try {
@@ -30,8 +30,8 @@ final class LocalTransaction implements AutoCloseable {
         }
     }
 
-    /// Begins one that reads what is committed when a statement begins. In MySQL, it also locks no
-    /// gaps between rows, so that others can insert.
+    /// Begins a transaction with the isolation level READ COMMITTED. In MySQL, this level also
+    /// avoids gap locks, so other transactions can still insert.
     static LocalTransaction beginReadCommitted(DataSource dataSource) throws SQLException {
         LocalTransaction begun = begin(dataSource);
         try {
@@ -55,7 +55,7 @@ final class LocalTransaction implements AutoCloseable {
     @Override
     public void close() {
         quietly(() -> {
-            // If it fails, the rest must not be done: to change the auto-commit mode commits.
+            // If the rollback fails, skip the rest, because changing the auto-commit mode would commit.
             if (!isCommitted) {
                 connection.rollback();
             }
@@ -77,7 +77,7 @@ final class LocalTransaction implements AutoCloseable {
         try {
             step.run();
         } catch (SQLException e) {
-            // See above.
+            // The connection is broken, so the database rolls back.
         }
     }
 }

@@ -44,11 +44,12 @@ public final class MessageSender implements AutoCloseable {
         this.participant = transactions.participate(name, this::answer);
     }
 
-    /// Returns a sender that also answers the cluster's questions, until it is closed.
+    /// Opens a sender. Until it is closed, it also answers the cluster's checks of whether a
+    /// message's database transaction has committed.
     ///
-    /// @param name the same for all programs that use this database, and for no others; 1 to 128
-    ///     characters
-    /// @param dataSource needs the tables of [JdbcSchema]
+    /// @param name a name of 1 to 128 characters that all applications using this database share,
+    ///     and that no others use
+    /// @param dataSource the database, which needs the tables of [JdbcSchema]
     public static MessageSender open(Transactions transactions, String name, DataSource dataSource) {
         return new MessageSender(transactions, name, dataSource);
     }
@@ -59,17 +60,16 @@ public final class MessageSender implements AutoCloseable {
                 : Reply.retry("only for the question whether a message was sent");
     }
 
-    /// Does the work in a database transaction, and sends the message if that is committed. Returns
-    /// after the commit; the cluster delivers the message soon after.
+    /// Runs the work in a database transaction, and sends the message if that transaction commits.
+    /// Returns after the commit; the cluster delivers the message soon afterwards.
     ///
-    /// After an exception of the work, the database transaction is rolled back and the message is
-    /// not sent.
+    /// If the work throws, the transaction is rolled back and the message is not sent.
     ///
-    /// @return what the work returns
+    /// @return the work's result
     /// @throws RefusedException if a message with this id was sent before, or if the work took
-    ///     longer than the timeout of transactions. Nothing has changed
-    /// @throws UnknownOutcomeException if the database does not tell whether it has committed. The
-    ///     message is sent if it has
+    ///     longer than the transaction timeout. Nothing has changed.
+    /// @throws UnknownOutcomeException if it is unknown whether the database has committed. If it
+    ///     has, the message is sent.
     public <R, X extends Exception> R send(Message message, JdbcWork<R, X> work) throws X, SQLException {
         OpenTransaction open = transactions.prepare(message, check);
         R result;
@@ -131,8 +131,8 @@ public final class MessageSender implements AutoCloseable {
         }
     }
 
-    /// Stops answering questions in this program. Other programs with a sender of this name, and a
-    /// later start of this one, answer them.
+    /// Stops answering the cluster's checks. Other senders with the same name, including one opened
+    /// after a restart, answer them instead.
     @Override
     public void close() {
         participant.close();

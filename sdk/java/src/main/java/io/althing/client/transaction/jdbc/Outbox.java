@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Messages that are written in the caller's database transaction, to the table `althing_outbox`.
-/// If it is committed, an [OutboxRelay] hands them to the cluster, which delivers them. The cluster
-/// need not be reachable when a message is written.
+/// Writes messages to the table `althing_outbox` in the caller's database transaction. After the
+/// commit, an [OutboxRelay] forwards them to the cluster, which delivers them. The cluster need not
+/// be reachable when a message is written.
 ///
 /// ```java
 /// insertOrder(connection, 17);
@@ -23,16 +23,17 @@ import java.util.TreeMap;
 /// connection.commit();
 /// ```
 ///
-/// The id of the row is that of the transaction in which the message is delivered. So the effect
-/// happens once if the receiver has a barrier, although a relay can hand over a row twice.
+/// A relay can forward a row twice, but it always uses the message's id as the transaction id. A
+/// receiver with a barrier therefore processes the message only once.
 public final class Outbox {
     private static final String INSERT = "INSERT INTO althing_outbox"
             + " (id, target, action, timeout_millis, order_key, body) VALUES (?, ?, ?, ?, ?, ?)";
 
-    /// Begins the failure of a row that is tried again.
+    /// The prefix in the column `failure` that marks a row as still being retried.
     private static final String RETRYING = "retrying: ";
 
-    /// Of the messages with the same key, only the oldest.
+    /// Selects and locks the next rows to forward. Among rows with the same order key, it selects
+    /// only the oldest.
     private static final String SELECT = "SELECT position, id, target, action, timeout_millis, order_key, body"
             + " FROM althing_outbox m WHERE (failure IS NULL OR failure LIKE '" + RETRYING + "%')"
             + " AND position > ? AND (order_key = '' OR NOT EXISTS"
@@ -69,9 +70,9 @@ public final class Outbox {
         }
     }
 
-    /// Locks rows that no other relay has locked.
+    /// Locks and returns the next rows to forward, and skips rows that another relay has locked.
     ///
-    /// @param after only rows after this position
+    /// @param after only rows after this position are returned
     static List<Row> take(Connection connection, long after, int limit) throws SQLException {
         List<Row> taken = new ArrayList<>();
         Map<Long, String> invalid = new TreeMap<>();
@@ -100,8 +101,9 @@ public final class Outbox {
         return new Message(rows.getString(2), target, Bytes.of(rows.getBytes(7)), rows.getString(6));
     }
 
-    /// MySQL reads the rows to lock as they are now, but looks for older ones in the state from
-    /// before the query. So it finds several rows of a key that were committed during the query.
+    /// Drops rows that have an older row with the same order key. MySQL can return such rows,
+    /// because it reads the latest version of the rows that it locks, but runs the subquery on the
+    /// snapshot from before the query.
     private static List<Row> withoutLater(Connection connection, List<Row> taken) throws SQLException {
         List<Row> first = new ArrayList<>();
         try (PreparedStatement statement = connection.prepareStatement(OLDER)) {
@@ -129,18 +131,18 @@ public final class Outbox {
         }
     }
 
-    /// Notes for operators why the cluster refuses a message. It is not tried again.
+    /// Records in the row why the cluster rejected its message. The row is not retried.
     static void fail(Connection connection, Row row, String failure) throws SQLException {
         fail(connection, row.position(), failure);
     }
 
-    /// Notes for operators why a message is not delivered yet. It is tried again.
+    /// Records in the row why its message is not delivered yet. The row will be retried.
     static void noteRetry(Connection connection, Row row, String failure) throws SQLException {
         fail(connection, row.position(), RETRYING + failure);
     }
 
     private static void fail(Connection connection, long position, String failure) throws SQLException {
-        // The text can be a participant's, and PostgreSQL stores no NUL.
+        // The text can come from a participant, and PostgreSQL cannot store NUL characters.
         String text = failure.substring(0, Math.min(failure.length(), FAILURE_CHARS_MAX))
                 .replace('\0', ' ');
         try (PreparedStatement statement = connection.prepareStatement(FAIL)) {

@@ -23,12 +23,12 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import javax.sql.DataSource;
 
-/// Hands the messages of an [Outbox] to the cluster, and deletes them. Run one in each instance of
-/// the program: several share the work.
+/// Forwards the messages of an [Outbox] to the cluster, and deletes their rows. Run a relay in each
+/// instance of the application; the relays share the work.
 ///
-/// Messages with a key, and those for a topic, are deleted when they are delivered. Until then the
-/// column `failure` shows why their delivery fails, and the next message with the key waits. Others
-/// are deleted when the cluster has stored them.
+/// If a message has an order key or goes to a topic, its row is deleted only after delivery. Until
+/// then, the column `failure` shows why delivery fails, and the next message with the same key
+/// waits. Other rows are deleted as soon as the cluster has stored their messages.
 public final class OutboxRelay implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(OutboxRelay.class.getName());
     private static final String EXISTS = "EXISTS";
@@ -45,12 +45,12 @@ public final class OutboxRelay implements AutoCloseable {
     private final DataSource dataSource;
     private final Thread thread = new Thread(this::run, "althing-outbox");
 
-    /// Ids of messages that the cluster has, and whose rows wait for the delivery. Only for the
-    /// thread.
+    /// The ids of messages that were sent to the cluster but are not delivered yet. Only the
+    /// relay's thread uses this field.
     private final Set<String> undelivered = new HashSet<>();
 
-    /// Where the next rows begin. Without it, messages with a key whose receivers do not reply
-    /// would hold back all later ones. Only for the thread.
+    /// The table position after which the next batch starts. Without it, undeliverable messages at
+    /// the start of the table would block all later ones. Only the relay's thread uses this field.
     private long position;
 
     /// Guards the fields below.
@@ -107,7 +107,7 @@ public final class OutboxRelay implements AutoCloseable {
         }
     }
 
-    /// @return the number of rows that are finished
+    /// Forwards one batch of rows, and returns how many of them are finished.
     private int handOver() throws SQLException {
         try (LocalTransaction local = LocalTransaction.beginReadCommitted(dataSource)) {
             Connection connection = local.connection();
@@ -141,17 +141,18 @@ public final class OutboxRelay implements AutoCloseable {
         return !message.key().isEmpty() || message.target().isTopic();
     }
 
-    /// Completes when the row can be deleted.
+    /// Sends a message unless it was already sent. The answer completes when its row can be
+    /// deleted.
     private Answer<?> deliver(Message message) {
         if (undelivered.contains(message.id())) {
             return transactions.whenOver(message.id());
         }
-        // For other targets than topics, this relay alone keeps the order.
+        // The cluster accepts an order key only for topics. For other targets, the relay keeps the order.
         Answer<String> sent = transactions.send(message.target().isTopic() ? message : message.key(""));
         return staysUntilDelivered(message) ? sent.then(transactions::whenOver) : sent;
     }
 
-    /// Copies to the rows that wait what the cluster knows of their failed deliveries.
+    /// Copies the cluster's latest delivery errors into the rows that still wait for delivery.
     private void noteFailedCalls(Connection connection, List<Outbox.Row> rows) throws SQLException {
         List<Outbox.Row> waiting = rows.stream()
                 .filter(row -> undelivered.contains(row.message().id()))
@@ -201,7 +202,7 @@ public final class OutboxRelay implements AutoCloseable {
             return false;
         } catch (InvalidRequestException | RefusedException e) {
             if (e instanceof RefusedException refusal && !EXISTS.equals(refusal.reason())) {
-                // It can pass, such as that of a cluster that is not upgraded yet.
+                // The rejection may be temporary, for example while the cluster is not upgraded yet.
                 throw refusal;
             }
             LOG.log(
@@ -237,8 +238,8 @@ public final class OutboxRelay implements AutoCloseable {
         }
     }
 
-    /// Ends the relay after the messages that it is handing over, at most after 10 s. Others stay
-    /// in the table.
+    /// Stops the relay, and waits up to 10 s for its current batch. Remaining messages stay in the
+    /// table.
     @Override
     public void close() {
         lock.lock();
@@ -249,7 +250,7 @@ public final class OutboxRelay implements AutoCloseable {
             lock.unlock();
         }
         try {
-            // Without an interrupt, which would close an embedded database.
+            // Do not interrupt the thread, because that would close an embedded database.
             thread.join(CLOSE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

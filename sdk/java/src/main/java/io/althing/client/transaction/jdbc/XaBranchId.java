@@ -4,13 +4,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import javax.transaction.xa.Xid;
 
-/// Identifies a branch to its database. Each program of the same name can finish it.
+/// The XA id by which a database knows a branch. Any application with the same owner name can
+/// finish the branch.
 ///
-/// @param transaction the id of the transaction; at most 64 characters, a limit of XA
-/// @param owner name of the [XaTransactions]
-/// @param database as the program names it; with the owner, at most 63 characters
+/// @param transaction the transaction's id; XA allows at most 64 characters
+/// @param owner the name of the [XaTransactions]
+/// @param database the application's name for the database; at most 63 characters together with
+///     `owner`
 record XaBranchId(String transaction, String owner, String database) implements Xid {
-    /// "ALTH": tells our branches from those of other transaction managers.
+    /// The XA format id, "ALTH" in ASCII, which distinguishes our branches from those of other
+    /// transaction managers.
     private static final int FORMAT = 0x414c5448;
 
     XaBranchId {

@@ -13,7 +13,8 @@ import javax.transaction.xa.Xid;
 
 /// Finishes prepared branches in one database, whichever program has prepared them.
 final class XaDatabase {
-    /// MySQL lets no other session finish a branch before the one that prepared it has ended.
+    /// How long to keep trying to finish a branch. MySQL does not let another session finish a
+    /// branch until the session that prepared it has ended.
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final System.Logger LOG = System.getLogger(XaDatabase.class.getName());
@@ -47,10 +48,11 @@ final class XaDatabase {
         return found;
     }
 
-    /// Commits or rolls back a branch. Drivers differ in how they report a branch that is finished,
-    /// or that another session holds, so the list of prepared branches decides.
+    /// Commits or rolls back a branch. Success is judged by the database's list of prepared
+    /// branches, because drivers differ in how they report a branch that is already finished or
+    /// held by another session.
     ///
-    /// @return whether it is finished, now or before
+    /// @return whether the branch is finished, by this call or an earlier one
     boolean finish(XaBranchId branch, boolean isCommit) throws SQLException, XAException {
         XAConnection connection = connect();
         try {
@@ -79,7 +81,8 @@ final class XaDatabase {
                 resource.rollback(branch);
             }
         } catch (XAException e) {
-            // See above. These errors are reported once only, and the other databases commit.
+            // Most errors are ignored; see finish(). Log a rollback, because the database reports it only once and
+            // the other databases commit.
             boolean isRolledBack = e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND;
             if (isCommit && (isRolledBack || e.errorCode == XAException.XA_HEURRB)) {
                 LOG.log(

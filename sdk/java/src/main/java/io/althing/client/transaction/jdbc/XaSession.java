@@ -20,12 +20,13 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
 
-/// One transaction over several databases. For one thread.
+/// One XA transaction over several databases. Not thread-safe.
 final class XaSession implements XaTransactions.Connections, AutoCloseable {
-    /// What the branches of this session need.
+    /// The progress of the session, which determines whether closing it rolls back its branches.
     private enum State {
         WORKING,
-        /// The decision is unknown here: the cluster has them finished.
+        /// The decision is unknown to this process, so finishing the branches is left to the
+        /// cluster.
         LEFT,
         COMMITTED
     }
@@ -76,7 +77,8 @@ final class XaSession implements XaTransactions.Connections, AutoCloseable {
         }
     }
 
-    /// The first branch is added like the others, so that the cluster waits for its report, too.
+    /// Registers a database's branch, and begins the transaction if necessary. Even the first
+    /// branch is added separately, so that the cluster waits for its report too.
     private void add(String database) {
         if (open == null) {
             open = transactions.open(TransactionKind.XA, id);
@@ -121,7 +123,7 @@ final class XaSession implements XaTransactions.Connections, AutoCloseable {
 
     void decide() {
         if (open != null) {
-            // Also after an error of the JVM: to roll back is right only if nothing was decided.
+            // Set this first, so that not even a JVM error causes a rollback after a possible commit.
             state = State.LEFT;
             try {
                 open.commit();
@@ -136,8 +138,8 @@ final class XaSession implements XaTransactions.Connections, AutoCloseable {
         state = State.COMMITTED;
     }
 
-    /// The cluster has this done, too, until it succeeds. Here it is done before the caller
-    /// continues.
+    /// Commits the prepared branches now, so that the changes are visible when the caller
+    /// continues. If this fails, the cluster's calls commit them later.
     void finish() {
         branches.values().forEach(each -> XaDatabase.tryFinish(each.resource(), each.id(), true));
     }

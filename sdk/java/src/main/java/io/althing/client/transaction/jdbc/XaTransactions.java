@@ -38,7 +38,8 @@ public final class XaTransactions implements AutoCloseable {
     private static final long RECOVERY_SECONDS = 60;
     private static final long CLOSE_MILLIS = 10_000;
 
-    /// The databases of one transaction. A connection must not be committed, rolled back or closed.
+    /// Provides the database connections of one transaction. Do not commit, roll back or close
+    /// them.
     @FunctionalInterface
     public interface Connections {
         /// Returns the connection to a database, and makes it part of the transaction.
@@ -70,11 +71,11 @@ public final class XaTransactions implements AutoCloseable {
         recovery.setDaemon(true);
     }
 
-    /// Returns an object that begins transactions, and finishes those of other programs with this
-    /// name, until it is closed.
+    /// Opens a transaction manager. Until it is closed, it also finishes transactions that other
+    /// applications with the same name have prepared.
     ///
-    /// @param name the same for all programs that use these databases, and for no others
-    /// @param databases by name, which must be the same in all these programs
+    /// @param name a name that all applications using these databases share, and that no others use
+    /// @param databases the databases by name; all these applications must use the same names
     public static XaTransactions open(Transactions transactions, String name, Map<String, XADataSource> databases) {
         databases.keySet().forEach(each -> new XaBranchId("", name, each));
         XaTransactions opened = new XaTransactions(transactions, name, databases);
@@ -100,7 +101,7 @@ public final class XaTransactions implements AutoCloseable {
         }
     }
 
-    /// The cluster calls this for each branch after the decision.
+    /// Handles the cluster's call to commit or roll back one branch.
     private Reply finish(Call call) throws SQLException, XAException {
         XaDatabase database = databases.get(call.action());
         if (database == null) {
@@ -112,8 +113,9 @@ public final class XaTransactions implements AutoCloseable {
                 : Reply.retry("the session that prepared the branch is still open");
     }
 
-    /// The cluster's calls are enough, except for a program that prepares a branch after its
-    /// transaction was rolled back for its timeout, and then fails.
+    /// Periodically finishes prepared branches that were left behind. The cluster's calls miss only
+    /// one case: an application prepares a branch after its transaction has timed out and been
+    /// rolled back, and then crashes.
     private void recoverRepeatedly() {
         try {
             do {
@@ -160,8 +162,9 @@ public final class XaTransactions implements AutoCloseable {
         }
     }
 
-    /// Stops finishing transactions in this program, and waits up to 10 s for those that it is
-    /// finishing. Other programs of this name, and a later start of this one, continue.
+    /// Stops finishing transactions in this process, and waits for running calls and recovery, for
+    /// up to 10 s each. Other applications with the same name, or this one after a restart, finish
+    /// the rest.
     @Override
     public void close() {
         closed.countDown();

@@ -40,11 +40,12 @@ public final class RedisBarrier {
     ///   List.class), keys, arguments.toArray())`
     @FunctionalInterface
     public interface Scripts {
-        /// @return what the script returns: a list of strings
+        /// Runs a Lua script, and returns its result, which is a list of strings.
         Object eval(String script, List<String> keys, List<String> arguments) throws Exception;
     }
 
-    /// The caller's work, and what comes before and after it.
+    /// The Lua script that checks the barrier, runs the caller's work (`%s`), and records the
+    /// outcome.
     private static final String SCRIPT = """
         local function refused(reason) return {refused = tostring(reason)} end
         local function work(KEYS, ARGV)
@@ -85,13 +86,15 @@ public final class RedisBarrier {
     private final Scripts scripts;
     private final Duration retention;
 
-    /// Keeps entries for [#RETENTION].
+    /// Creates a barrier whose entries are kept for [#RETENTION].
     public RedisBarrier(Scripts scripts) {
         this(scripts, RETENTION);
     }
 
-    /// @param retention how long Redis keeps the entry of a branch after its last call. Longer than
-    ///     a transaction can last, and than `--transaction-retention`
+    /// Creates a barrier.
+    ///
+    /// @param retention how long Redis keeps a branch's entry after its last call. It must be
+    ///     longer than a transaction can last, and longer than `--transaction-retention`.
     public RedisBarrier(Scripts scripts, Duration retention) {
         if (retention.toMillis() <= 0) {
             throw new IllegalArgumentException("the retention must be at least a millisecond, not " + retention);
@@ -100,18 +103,18 @@ public final class RedisBarrier {
         this.retention = retention;
     }
 
-    /// Does the work for a call, unless it was done before or must not be done.
+    /// Runs the work for a call, unless the call is a duplicate or late.
     ///
-    /// @param work the body of a Lua function with the parameters `KEYS` and `ARGV`. It may return a
-    ///     string or a number, which becomes the result, or `refused(reason)`. It must refuse before
-    ///     its first write, because Redis undoes no write of a script, not even after an error
-    /// @param keys those that the work uses, at least one. The entry of the barrier is stored in the
-    ///     hash slot of the first, so all calls for a branch must have the same first key
-    /// @param arguments for `ARGV`
-    /// @throws IllegalArgumentException if there is no key, or if the call asks the sender of a
-    ///     message whether it has committed, which Redis cannot know
-    /// @throws Exception that of the client for Redis. The outcome is uncertain: the cluster calls
-    ///     again
+    /// @param work the body of a Lua function with the parameters `KEYS` and `ARGV`. It may return
+    ///     a string or a number as its result, or `refused(reason)`. It must refuse before its
+    ///     first write, because Redis never undoes a script's writes, even after an error.
+    /// @param keys the keys that the work uses; at least one. The barrier's entry is stored in the
+    ///     hash slot of the first key, so all calls for a branch must have the same first key.
+    /// @param arguments the values of `ARGV`
+    /// @throws IllegalArgumentException if there is no key, or for a [Call.Direction#CHECK] call,
+    ///     which this barrier cannot answer
+    /// @throws Exception if the Redis client fails. The outcome is then uncertain, and the cluster
+    ///     retries the call.
     public Reply run(Call call, String work, List<String> keys, List<String> arguments) throws Exception {
         if (call.direction() == Call.Direction.CHECK) {
             throw new IllegalArgumentException("a barrier in Redis cannot answer for the sender of a message");
@@ -143,12 +146,13 @@ public final class RedisBarrier {
         return value instanceof byte[] bytes ? Bytes.of(bytes).utf8() : value.toString();
     }
 
-    /// Redis Cluster hashes what is between the first braces of a key, or else the whole key.
+    /// Returns the key of a call's barrier entry, in the same hash slot as `key`. Redis Cluster
+    /// hashes the text between a key's first braces, or else the whole key.
     private static String entryKey(String key, Call call) {
         int open = key.indexOf('{');
         int close = key.indexOf('}', open + 1);
         String hashed = open >= 0 && close > open + 1 ? key.substring(open + 1, close) : key;
-        // Without a colon in the branch, no two pairs of names have the same key.
+        // Escape colons, so that different pairs of transaction and branch never produce the same key.
         String branch = call.branch().replace("%", "%25").replace(":", "%3A");
         return "{" + hashed + "}:althing:" + call.transaction() + ":" + branch;
     }
