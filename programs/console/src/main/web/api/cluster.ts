@@ -1,5 +1,5 @@
 import { api } from '#api';
-import { ask, askText, Refusal } from './gateway';
+import { ask, askText } from './gateway';
 
 /** A connection to another member. */
 export interface LinkStatus {
@@ -88,16 +88,9 @@ export async function disarm(kind: string): Promise<void> {
   await ask('/v3/maintenance/alarm', { action: 'DEACTIVATE', alarm: kind });
 }
 
-const FAILED_PRECONDITION = 9;
-
-/** Sent to this page's member. If some members run an older version, only the leader accepts it. */
+/** Sent to this page's member, which need not be the leader. */
 export async function transferLeadership(to: string): Promise<void> {
-  try {
-    await api.members.moveLeader({ member: decimal(to) });
-  } catch (error) {
-    if (!(error instanceof Refusal && error.code === FAILED_PRECONDITION && /upgrade/.test(error.message))) throw error;
-    await ask('/v3/maintenance/transfer-leadership', { targetID: decimal(to) });
-  }
+  await api.members.moveLeader({ member: decimal(to) });
 }
 
 export async function removeMember(id: string): Promise<void> {

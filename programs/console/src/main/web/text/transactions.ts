@@ -67,7 +67,7 @@ export const transactionsEn = {
   'timeline.failed': 'failed or refused',
   'timeline.backward': 'compensation or rollback',
   'timeline.phase': '{phase}: from {start} on, for {took}',
-  'timeline.none': 'The times of these branches were not recorded: that needs feature level 3.',
+  'timeline.none': 'This transaction has no branches yet.',
 };
 
 export const transactionsZh: Record<keyof typeof transactionsEn, string> = {
@@ -134,5 +134,5 @@ export const transactionsZh: Record<keyof typeof transactionsEn, string> = {
   'timeline.failed': '失败或被拒绝',
   'timeline.backward': '补偿或回滚',
   'timeline.phase': '{phase}：始于 {start}，历时 {took}',
-  'timeline.none': '未记录这些分支的时间：这需要特性级别 3。',
+  'timeline.none': '此事务还没有分支。',
 };

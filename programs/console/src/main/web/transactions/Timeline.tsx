@@ -34,7 +34,7 @@ function lasted(millis: number): string {
 
 /** The phases of each branch on one axis, from the beginning of the transaction to its end or to now. */
 export function Timeline({ of }: { of: TransactionDescription }) {
-  if (!of.branches.some((each) => each.times)) return <p class="quiet">{t('timeline.none')}</p>;
+  if (of.branches.length === 0) return <p class="quiet">{t('timeline.none')}</p>;
   const isSaga = of.summary.kind === 'SAGA';
   const rows = of.branches.map((each) => ({ name: each.spec.name, phases: phasesOf(each, isSaga) }));
   const all = rows.flatMap((each) => each.phases);

@@ -84,7 +84,7 @@ public final class SoloMember implements Member, AutoCloseable {
 
     public SoloMember(StateMachineModules modules) {
         store = Store.open(new MemoryDirectory().open(), modules);
-        store.apply(TERM, 1, List.of(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST)));
+        store.apply(TERM, 1, List.of(new Command.CheckState()));
         store.publish();
     }
 

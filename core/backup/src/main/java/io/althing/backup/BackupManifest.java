@@ -19,7 +19,7 @@ import java.util.List;
 /// @param entryTerm term of the last entry that the backup contains
 record BackupManifest(
         long clusterId, FullBackupName name, long entryTerm, long stateHash, List<File> files, List<Part> parts) {
-    private static final long MAGIC = 0x414c544846554c02L; // ALTHFUL, format 2
+    private static final long MAGIC = 0x414c544846554c03L; // ALTHFUL, format 3
     private static final int HEAD_BYTES = 8 * Long.BYTES + 2 * Integer.BYTES;
     private static final int PART_BYTES = Integer.BYTES + HashChain.BYTES;
 

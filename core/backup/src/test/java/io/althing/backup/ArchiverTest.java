@@ -367,7 +367,7 @@ class ArchiverTest {
         round();
         putSome(3);
         round();
-        storage.objects.compute(names("manifest").getFirst(), (_, object) -> ObjectFormatTest.inFirstFormat(object));
+        storage.objects.compute(names("manifest").getFirst(), (_, object) -> ObjectFormatTest.inEarlierFormat(object));
         assertThatThrownBy(() -> restored(new RestorePoint.Latest())).hasMessageContaining("another build");
         List<String> before = names("");
         log.elect(3);

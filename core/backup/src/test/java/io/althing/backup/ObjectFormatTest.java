@@ -109,16 +109,16 @@ class ObjectFormatTest {
         }
     }
 
-    static byte[] inFirstFormat(byte[] object) {
+    static byte[] inEarlierFormat(byte[] object) {
         return HashChain.appendHash(
-                ByteBuffer.wrap(object.clone()).put(7, (byte) 1).position(object.length - HashChain.BYTES));
+                ByteBuffer.wrap(object.clone()).put(7, (byte) 2).position(object.length - HashChain.BYTES));
     }
 
     @Test
     void objectsOfAnEarlierBuildAreRefused() {
-        assertThatThrownBy(() -> LogSegment.decode("s", NAME, inFirstFormat(SEGMENT.encode())))
-                .hasMessageContainingAll("s was written by another build of Althing, in format 1", "restore it with");
-        assertThatThrownBy(() -> BackupManifest.decode("m", FULL, inFirstFormat(MANIFEST.encode())))
-                .hasMessageContaining("m was written by another build of Althing, in format 1");
+        assertThatThrownBy(() -> LogSegment.decode("s", NAME, inEarlierFormat(SEGMENT.encode())))
+                .hasMessageContainingAll("s was written by another build of Althing, in format 2", "restore it with");
+        assertThatThrownBy(() -> BackupManifest.decode("m", FULL, inEarlierFormat(MANIFEST.encode())))
+                .hasMessageContaining("m was written by another build of Althing, in format 2");
     }
 }

@@ -1,7 +1,6 @@
 package io.althing.store;
 
 import io.althing.store.cluster.AuditRecord;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.encoding.MetaRows;
 import io.althing.store.encoding.RowWriter;
 import io.althing.store.engine.Engine;
@@ -13,9 +12,9 @@ import java.util.TreeMap;
 /// Writes the audit log: rows of the meta column, numbered from 1 on. They are no keys with
 /// revisions, as a change of users must not change the revision that clients of etcd see.
 final class AuditLogWriter {
-    private static final Comparator<ArrayDeque<Long>> OLDEST = Comparator.comparing(ArrayDeque::getFirst);
+
     private static final Comparator<ArrayDeque<Long>> MOST_THEN_OLDEST =
-            Comparator.<ArrayDeque<Long>>comparingInt(places -> -places.size()).thenComparing(OLDEST);
+            Comparator.<ArrayDeque<Long>>comparingInt(places -> -places.size()).thenComparing(ArrayDeque::getFirst);
 
     /// The places of each user's records, ascending; no list is empty.
     private final TreeMap<String, ArrayDeque<Long>> byUser = new TreeMap<>();
@@ -41,13 +40,16 @@ final class AuditLogWriter {
     }
 
     /// Writes a record. If there are too many, this deletes the oldest one of the user who has most, so that
-    /// no user can remove the traces of others. Before feature level 3 it deletes the oldest one of all.
-    void add(AuditRecord record, int featureLevel, RowWriter rows) {
+    /// no user can remove the traces of others.
+    void add(AuditRecord record, RowWriter rows) {
         rows.write(MetaRows.auditKey(next), record.encode());
         remember(next, record);
         if (count > AuditLogReader.RECORDS_MAX) {
-            var order = featureLevel < FeatureLevel.ISOLATED_USERS ? OLDEST : MOST_THEN_OLDEST;
-            rows.write(MetaRows.auditKey(Collections.min(byUser.values(), order).removeFirst()), null);
+
+            rows.write(
+                    MetaRows.auditKey(
+                            Collections.min(byUser.values(), MOST_THEN_OLDEST).removeFirst()),
+                    null);
             byUser.values().removeIf(ArrayDeque::isEmpty);
             count--;
         }

@@ -3,7 +3,6 @@ package io.althing.store;
 import io.althing.store.account.StoredBytesLimit;
 import io.althing.store.auth.User;
 import io.althing.store.cluster.AuditRecord;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -47,8 +46,7 @@ final class CommandApplier {
         this.budget = pendingState.budget();
         this.batches = new BatchApplier(pendingState, this);
         this.transactions = new TransactionApplier(pendingState, this);
-        this.storedBytes =
-                new StoredBytesLimit(pendingState.accounts(), pendingState::savepoint, pendingState::liveBytes);
+        this.storedBytes = new StoredBytesLimit(pendingState.accounts(), pendingState::savepoint);
         this.auth = new AuthApplier(pendingState);
         this.members = new MembershipApplier(pendingState);
     }
@@ -68,7 +66,7 @@ final class CommandApplier {
     private CommandResult apply(Command command, Runnable undo) {
         String user = userOf(command);
         Command plain = command.unwrap();
-        budget.begin(user, requestBytes(plain), pendingState.membership().featureLevel() >= FeatureLevel.BOUNDED_WORK);
+        budget.begin(user, requestBytes(plain));
         try {
             return checkAndExecute(command);
         } catch (WorkBudget.Exceeded e) {
@@ -141,15 +139,11 @@ final class CommandApplier {
     /// Applies a command whose keys are charged to its user, if it has one.
     private CommandResult charged(Command command) {
         if (!(command instanceof Command.Authenticated(var user, var _, var inner))
-                || !pendingState.auth().isEnabled()
-                || pendingState.membership().featureLevel() < FeatureLevel.BOUNDED_WORK) {
+                || !pendingState.auth().isEnabled()) {
             return command instanceof Command.Audited audited ? charged(audited.command()) : change(command.unwrap());
         }
         var result = storedBytes.apply(
-                pendingState.auth().permissions(user),
-                AlarmPolicy.takesSpace(inner),
-                pendingState.membership().featureLevel(),
-                () -> change(inner));
+                pendingState.auth().permissions(user), AlarmPolicy.takesSpace(inner), () -> change(inner));
         return result == null ? failed(Failure.STORED_BYTES_LIMIT) : result;
     }
 

@@ -18,9 +18,6 @@ import java.util.function.BiFunction;
 ///
 /// What may differ between members passes through and stops the member: unreadable data, failed I/O,
 /// and every `Error`. That includes a stack overflow, whose depth depends on the JIT compiler.
-///
-/// This needs no feature level: a member of an earlier build stops at such a command, so it cannot
-/// reach another state.
 final class FailureContainment {
     private final PendingState pendingState;
     private final StateMachineModules modules;

@@ -4,7 +4,6 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserPermissions;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Authorizer;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -41,16 +40,12 @@ final class ModuleApplier implements ModulePermissions {
 
     void beginCommand(Command command) {
         Command asked = command instanceof Command.Audited audited ? audited.command() : command;
-        user = asked instanceof Command.Authenticated named && hasOwners() ? named.user() : "";
-    }
-
-    private boolean hasOwners() {
-        return pendingState.membership().featureLevel() >= FeatureLevel.BOUNDED_WORK;
+        user = asked instanceof Command.Authenticated named ? named.user() : "";
     }
 
     /// Returns the owner of a lease that the command under way grants. Those of modules belong to root.
     String ownerOfNewLease(boolean isOfModule) {
-        return isOfModule && hasOwners() ? User.ROOT : user;
+        return isOfModule ? User.ROOT : user;
     }
 
     /// Returns whether the user of the command under way may attach something to a lease.

@@ -231,10 +231,6 @@ final class PendingState {
     }
 
     /// The bytes of current keys and values in all keyspaces.
-    long liveBytes() {
-        return clients.liveBytes()
-                + modules.stream().mapToLong(PendingKeyspace::liveBytes).sum();
-    }
 
     PendingAccounts accounts() {
         return accounts;
@@ -316,7 +312,7 @@ final class PendingState {
     }
 
     void recordAudit(AuditRecord record) {
-        audit.add(record, membershipState.featureLevel(), this::writeMeta);
+        audit.add(record, this::writeMeta);
     }
 
     SortedSet<MemberAlarm> alarms() {

@@ -58,7 +58,7 @@ record PublishedState(
     }
 
     AccountEntry account(long account) {
-        return AccountEntry.find(accounts, account).atLevel(membershipState.featureLevel());
+        return AccountEntry.find(accounts, account);
     }
 
     /// By id.

@@ -7,7 +7,6 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.cluster.AuditAction;
 import io.althing.store.cluster.AuditRecord;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.command.AuthChange;
@@ -165,8 +164,7 @@ class AuditLogReaderTest {
     }
 
     @Test
-    void fromLevelThreeAUserDisplacesOnlyItsOwnRecordsAlsoAfterARestart() {
-        apply(new Command.RaiseFeatureLevel(FeatureLevel.ISOLATED_USERS));
+    void aUserDisplacesOnlyItsOwnRecordsAlsoAfterARestart() {
         apply(new AuthChange.AddRole("of root").onBehalfOf(ROOT));
         Command flood = new Command.RecordAudit(new AuditAction("consumer-group.save", "eve", ""))
                 .onBehalfOf(Caller.of("eve").withOrigin(TRACE));

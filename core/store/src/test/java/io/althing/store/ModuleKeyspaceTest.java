@@ -198,7 +198,7 @@ class ModuleKeyspaceTest {
     void aModuleEndsALeaseThatOthersUse() {
         apply(RESIDENT.request("timer mine 2500"));
         long timer = store.takeModuleLeases().getFirst();
-        assertThat(store.lease(timer)).isEqualTo(new Store.Lease(timer, Duration.ofMillis(2_500), ""));
+        assertThat(store.lease(timer)).isEqualTo(new Store.Lease(timer, Duration.ofMillis(2_500), "root"));
         apply(ON_DISK.request("attach a 1 " + timer));
 
         apply(RESIDENT.request("end " + timer));

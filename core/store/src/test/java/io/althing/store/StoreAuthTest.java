@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -194,7 +193,6 @@ class StoreAuthTest {
 
     @Test
     void aLeaseBelongsToTheUserWhoGrantedIt() {
-        storeFixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
         enable();
         allow("ann", Access.READ_WRITE, range("a", "b"));
         allow("bob", Access.READ_WRITE, range("b", "c"));

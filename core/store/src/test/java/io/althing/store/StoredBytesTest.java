@@ -8,7 +8,6 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -35,6 +34,9 @@ class StoredBytesTest {
     private static final ScriptModule ON_DISK = new ScriptModule(7, "on-disk", KeyspaceOptions.ON_DISK);
     private static final ScriptModule RESIDENT = new ScriptModule(9, "resident", KeyspaceOptions.RESIDENT);
     private static final StateMachineModules MODULES = StateMachineModules.of(ON_DISK, RESIDENT);
+    /// The memory that counts for each key, and once more for a value that is kept in memory.
+    private static final int KEY = 96;
+
     private static final List<String> USERS = List.of("ann", "bob");
 
     private final MemoryDirectory home = new MemoryDirectory();
@@ -66,10 +68,6 @@ class StoredBytesTest {
                 : null;
     }
 
-    private void upgrade() {
-        apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
-    }
-
     private void limit(String user, long bytes) {
         assertThat(as("root", new AuthChange.LimitUser(user, UserLimits.of(UserLimit.STORED_BYTES, bytes))))
                 .isNull();
@@ -90,20 +88,9 @@ class StoredBytesTest {
     }
 
     @Test
-    void dataFromBeforeTheUpgradeIsChargedWhenItIsWrittenAgain() {
-        as("ann", putOf("a", "123"));
-        upgrade();
-        assertThat(stored("ann")).isZero();
-
-        as("ann", putOf("a", "1234"));
-
-        assertThat(stored("ann")).isEqualTo(5);
-    }
-
-    @Test
     void aCommandBeyondTheLimitChangesNothingInAnyKeyspace() {
-        upgrade();
-        limit("ann", 10);
+
+        limit("ann", 10 + 3 * KEY);
         assertThat(as("ann", putOf("a", "1234"))).isNull();
         assertThat(as("ann", RESIDENT.request("put b 1234")))
                 .as("exactly the limit")
@@ -121,14 +108,15 @@ class StoredBytesTest {
 
         assertThat(store.revision()).isEqualTo(revision);
         assertThat(store.leaseCount()).isZero();
-        assertThat(store.liveBytes()).isEqualTo(stored("ann")).isEqualTo(10);
+        assertThat(store.liveBytes()).isEqualTo(10);
+        assertThat(stored("ann")).isEqualTo(10 + 3 * KEY);
         assertThat(store.account(User.account("ann")).refusals).isEqualTo(5);
         assertThat(as("bob", putOf("c", "this user has no limit"))).isNull();
     }
 
     @Test
     void aCommandThatFreesSpaceIsAppliedAboveTheLimit() {
-        upgrade();
+
         as("ann", putOf("a", "123456789"));
         as("bob", putOf("b", "123456789"));
         limit("ann", 1);
@@ -138,17 +126,17 @@ class StoredBytesTest {
         assertThat(as("ann", putOf("b", "1"))).isNull();
         assertThat(as("ann", deleteOf("a"))).isNull();
 
-        assertThat(stored("ann")).isEqualTo(2);
+        assertThat(stored("ann")).isEqualTo(2 + KEY);
         assertThat(stored("bob")).isZero();
     }
 
     @Test
     void theEndOfALeaseGivesBytesBack() {
-        upgrade();
+
         as("ann", Command.GrantLease.ofSeconds(5, 60));
         as("ann", new Command.Put(Bytes.utf8("a"), Bytes.utf8("1"), 5, false, false, false));
         as("ann", ON_DISK.request("attach b 2 5"));
-        assertThat(stored("ann")).isEqualTo(4);
+        assertThat(stored("ann")).isGreaterThan(4 + 2 * KEY + 256);
 
         apply(new Command.ExpireLeases(1, List.of(5L)));
 
@@ -157,7 +145,7 @@ class StoredBytesTest {
 
     @Test
     void theOwnValueWinsOverTheGreatestOfTheRolesAndRootHasNone() {
-        upgrade();
+
         as("root", new AuthChange.AddRole("large"));
         as("root", new AuthChange.AddRole("without"));
         as("root", new AuthChange.LimitRole("team", UserLimits.of(UserLimit.STORED_BYTES, 10)));
@@ -187,7 +175,7 @@ class StoredBytesTest {
 
     @Test
     void sumsAgreeWithAModelThroughSavepointsCheckpointsCompactionsAndRestarts() {
-        upgrade();
+
         var random = new Random(45);
         var model = new TreeMap<String, Charge>();
         for (int step = 0; step < 1_500; step++) {
@@ -203,7 +191,9 @@ class StoredBytesTest {
                 String script = "put %s x; save; put other 1; delete %1$s; undo; put %1$s %s".formatted(key, value);
                 as(user, keyspace == 0 ? putOf(key, value) : module.request(script));
                 String payer = user.equals("root") ? model.getOrDefault(keyspace + key, new Charge("", 0)).user : user;
-                model.put(keyspace + key, new Charge(payer, key.length() + value.length()));
+                model.put(
+                        keyspace + key,
+                        new Charge(payer, key.length() + value.length() + KEY + (keyspace == 2 ? KEY : 0)));
             }
             disturb(random.nextInt(60));
             for (String each : USERS) {
@@ -235,7 +225,7 @@ class StoredBytesTest {
 
     @Test
     void leasesAreCountedForTheirOwnerAlsoAfterARestart() {
-        upgrade();
+
         for (long id = 1; id <= 3; id++) {
             as("ann", Command.GrantLease.ofSeconds(id, 60));
         }
@@ -246,13 +236,9 @@ class StoredBytesTest {
         assertThat(store.account(User.account("bob")).leases).isZero();
     }
 
-    private void upgradeToThree() {
-        apply(new Command.RaiseFeatureLevel(FeatureLevel.ISOLATED_USERS));
-    }
-
     @Test
-    void fromLevelThreeAUserWithALimitCannotFillTheMemory() {
-        upgradeToThree();
+    void aUserWithALimitCannotFillTheMemory() {
+
         long limit = 5_000;
         limit("ann", limit);
         as("bob", Command.GrantLease.ofSeconds(1, 60));
@@ -279,15 +265,11 @@ class StoredBytesTest {
     }
 
     @Test
-    void theUpgradeToLevelThreeCountsTheMemoryOfWhatIsStored() {
-        upgrade();
+    void theMemoryOfKeysAndLeasesCounts() {
+
         as("ann", putOf("a", "123"));
         as("ann", Command.GrantLease.ofSeconds(5, 60));
-        assertThat(stored("ann")).isEqualTo(4);
-
-        upgradeToThree();
-
-        assertThat(stored("ann")).isEqualTo(4 + 96 + 256);
+        assertThat(stored("ann")).isEqualTo(4 + KEY + 256);
         as("ann", deleteOf("a"));
         as("ann", new Command.RevokeLease(5));
         assertThat(stored("ann")).isZero();

@@ -3,7 +3,6 @@ package io.althing.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
@@ -97,10 +96,6 @@ class WorkBudgetTest {
         return apply(List.of(command)).getFirst();
     }
 
-    private void raiseLevel() {
-        apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
-    }
-
     private Command.ModuleRequest request(Consumer<Workspace> action) {
         module.actions.add(action);
         return new Command.ModuleRequest(200, List.of(), true, Bytes.utf8("" + (module.actions.size() - 1)));
@@ -123,7 +118,6 @@ class WorkBudgetTest {
 
     @Test
     void aCommandBeyondALimitIsTakenBack() {
-        raiseLevel();
         apply(request(keys -> keys.put(Bytes.utf8("large"), MEBIBYTE)));
         long revision = store.revision();
         assertThat(apply(putAndStep(2 * WorkBudget.STEPS_MAX))).isEqualTo(Failure.STEP_LIMIT);
@@ -140,7 +134,6 @@ class WorkBudgetTest {
 
     @Test
     void aModuleCannotHideThatItIsOverBudget() {
-        raiseLevel();
         assertThat(apply(request(keys -> {
                     try {
                         keys.budget().step(2 * WorkBudget.STEPS_MAX);
@@ -153,17 +146,7 @@ class WorkBudgetTest {
     }
 
     @Test
-    void theFirstFeatureLevelHasNoLimits() {
-        assertThat(apply(request(keys -> {
-                    keys.budget().step(2 * WorkBudget.STEPS_MAX);
-                    assertThat(keys.budget().isSpent()).isFalse();
-                })))
-                .isNull();
-    }
-
-    @Test
     void oneUserLeavesAThirdOfAnEntryAndSmallCommandsAlwaysFit() {
-        raiseLevel();
         var half = putAndStep(WorkBudget.STEPS_MAX / 2);
         var results = apply(List.of(
                 by("a", half),
@@ -179,7 +162,6 @@ class WorkBudgetTest {
 
     @Test
     void putsThatCopyAValueAreLimitedInAnEntry() {
-        raiseLevel();
         apply(put("k", MEBIBYTE, 0));
         var results =
                 apply(Collections.nCopies(100, new Command.Put(Bytes.utf8("k"), Bytes.EMPTY, 0, false, true, false)));
@@ -202,7 +184,6 @@ class WorkBudgetTest {
 
     @Test
     void anOperationOfAControllerIsRepeatedInItsSmallestStep() {
-        raiseLevel();
         module.isOfController = true;
         var request = request(keys -> {
             keys.put(KEY, Bytes.utf8(keys.budget().isSpent() ? "least" : "all"));
@@ -215,7 +196,6 @@ class WorkBudgetTest {
 
     @Test
     void theEndOfALeaseIsNotTooLargeAndFurtherOnesWaitForTheNextEntry() {
-        raiseLevel();
         module.atLeaseEnd = keys -> keys.budget().step(3 * WorkBudget.STEPS_MAX);
         apply(IntStream.rangeClosed(1, 4)
                 .mapToObj(id -> Command.GrantLease.ofSeconds(id, 10))
@@ -230,7 +210,6 @@ class WorkBudgetTest {
 
     @Test
     void theRowsOnALeaseHaveALimitedSize() {
-        raiseLevel();
         apply(Command.GrantLease.ofSeconds(1, 10));
         for (int i = 0; i < 64; i++) {
             Bytes key = Bytes.utf8("k" + i);
@@ -243,7 +222,6 @@ class WorkBudgetTest {
 
     @Test
     void manyKeysAreLimitedOnALeaseAndInTransactionsButOneDeleteRemovesThem() {
-        raiseLevel();
         apply(List.of(Command.GrantLease.ofSeconds(1, 10), Command.GrantLease.ofSeconds(2, 10)));
         apply(IntStream.range(0, WorkBudget.LEASE_KEYS_MAX)
                 .mapToObj(i -> put("k" + (1_000_000 + i), Bytes.EMPTY, 1))

@@ -81,6 +81,11 @@ public final class Schema {
         return violations;
     }
 
+    /// Returns the lines of a schema that a feature level has already.
+    public static List<String> upTo(List<String> lines, int featureLevel) {
+        return lines.stream().filter(line -> level(line) <= featureLevel).toList();
+    }
+
     private static String owner(String line) {
         return line.substring(0, Math.max(0, line.indexOf(':')));
     }

@@ -6,7 +6,7 @@ import io.althing.store.cluster.FeatureLevel;
 import io.althing.testkit.TestCluster;
 import org.junit.jupiter.api.Test;
 
-/// What `ctl` tells an operator about limits and the feature level that they need.
+/// What `ctl` tells an operator about limits .
 class LimitErrorsTest {
     @Test
     void theAdviceFitsTheLimit() {

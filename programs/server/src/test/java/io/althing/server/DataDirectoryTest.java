@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,21 +110,22 @@ class DataDirectoryTest {
     void aDirectoryOfAnEarlierBuildIsRefusedAndStaysAsItIs(String flag) throws Exception {
         startAndStop();
         Path identity = root.resolve("data").resolve("identity");
-        Files.writeString(identity, Files.readString(identity).replace("version=2", "version=1"));
+        Files.writeString(identity, Files.readString(identity).replace("version=3", "version=2"));
         var before = files();
         assertThatThrownBy(() -> startAndStop(flag))
                 .isExactlyInstanceOf(MemberStartException.class)
-                .hasMessageContainingAll("an earlier build of Althing, in format 1", "ctl import");
+                .hasMessageContainingAll("an earlier build of Althing, in format 2", "ctl import");
         assertThat(files()).isEqualTo(before);
     }
 
     private List<String> files() throws IOException {
         try (Stream<Path> all = Files.walk(root.resolve("data"))) {
-            return all.map(Path::toFile)
-                    .map(file ->
-                            file.isFile() ? file + " " + file.length() + " " + file.lastModified() : file.toString())
-                    .sorted()
-                    .toList();
+            var files = new ArrayList<String>();
+            for (Path each : all.sorted().toList()) {
+                byte[] content = Files.isRegularFile(each) ? Files.readAllBytes(each) : new byte[0];
+                files.add(each + " " + Files.getLastModifiedTime(each) + " " + UUID.nameUUIDFromBytes(content));
+            }
+            return files;
         }
     }
 }

@@ -18,6 +18,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Compares what each feature stores with its committed `schema.txt`.
 class StoredFormatTest {
     private static final boolean IS_REWRITE = Boolean.getBoolean("schema.rewrite");
+    /// The newest feature level that a release has. The formats of later levels may change freely.
+    private static final int RELEASED_LEVEL = 0;
+
     private static final String LEVEL = "# All that this feature stores, up to feature level ";
 
     static Stream<String> features() {
@@ -28,7 +31,7 @@ class StoredFormatTest {
 
     @ParameterizedTest
     @MethodSource("features")
-    void whatIsStoredIsInTheSchemaAndWhatIsNewHasANewLevel(String name) throws IOException {
+    void whatIsStoredIsInTheSchemaAndWhatIsReleasedDoesNotChange(String name) throws IOException {
         List<String> current = Features.installed().stream()
                 .filter(feature -> feature.name().equals(name))
                 .flatMap(feature -> feature.stateMachines().stream())
@@ -40,7 +43,8 @@ class StoredFormatTest {
         List<String> committed = lines.subList(1, lines.size());
         int level = Integer.parseInt(lines.getFirst().substring(LEVEL.length()));
 
-        assertThat(Schema.violations(committed, level, current, FeatureLevel.NEWEST))
+        List<String> released = Schema.upTo(committed, RELEASED_LEVEL);
+        assertThat(Schema.violations(released, RELEASED_LEVEL, current, FeatureLevel.NEWEST))
                 .as("see \"Change what is stored\" in docs/contribute/extending.md; after a mere renaming, edit "
                         + file)
                 .isEmpty();
@@ -51,7 +55,7 @@ class StoredFormatTest {
                             .toList());
         } else {
             assertThat(current.equals(committed) && level == FeatureLevel.NEWEST)
-                    .as("the change is compatible; record it with"
+                    .as("what is stored has changed; record the change with"
                             + " ./althing test --only StoredFormatTest -Dschema.rewrite=true")
                     .isTrue();
         }

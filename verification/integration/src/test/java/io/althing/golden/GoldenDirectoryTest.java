@@ -37,15 +37,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// An upgrade needs no snapshot: this build opens the data directory that was committed for each
-/// feature level, and computes the same state from its log as the build that wrote it.
+/// This build opens the committed data directory of each feature level, and computes the same state
+/// from its log as the build that wrote it. Until version 1.0 there is one level, and one directory.
 class GoldenDirectoryTest {
     private static final String MODULE = "verification/integration";
     private static final Path FOLDER =
             Path.of(Files.exists(Path.of(MODULE)) ? MODULE : "").resolve("src/test/resources/golden");
-    private static final String RULE = "The file of a released feature level is never rewritten: keep the behaviour"
-            + " and the bytes of that level, and add a level for the change. To write the file of the newest level,"
-            + " while it is not released: ./althing test --only GoldenDirectoryTest -Dgolden.rewrite=true";
+    private static final String RULE = "Until version 1.0, stored formats and behaviour may change. If the change is"
+            + " intended, write the golden directory again:"
+            + " ./althing test --only GoldenDirectoryTest -Dgolden.rewrite=true";
 
     @TempDir
     Path directory;

@@ -19,7 +19,7 @@ import java.util.zip.InflaterInputStream;
 /// `file NAME SIZE_BYTES`, and the content without its trailing zeros, deflated and in base64.
 record PackedDirectory(Path file) {
     private static final String HEAD = """
-            # The data directory of a member, which every later build must open and replay to the same hash.
+            # The data directory of a member, which the build must open and replay to the same hash.
             # GoldenDirectoryTest has written it. Never change or delete the file of a released feature level.
             """;
     private static final String FILE = "\nfile ";

@@ -26,7 +26,8 @@ import io.althing.store.data.KeyRange;
 import java.util.List;
 import java.util.UUID;
 
-/// What feature level 3 refuses a user, and charges to it. Needs authentication and the data of the other scenarios.
+/// What a user is refused, and what is charged to it. Needs authentication and the data of the other
+/// scenarios.
 record UsersScenario(Recording log) {
     private static final Caller EVE = Caller.of("eve");
 

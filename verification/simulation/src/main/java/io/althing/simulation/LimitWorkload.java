@@ -8,7 +8,6 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -83,14 +82,11 @@ final class LimitWorkload implements Workload {
         }
     }
 
-    /// Runs a task with a member that enforces limits, unless the run ends.
+    /// Runs a task with any member, unless the run ends.
     private void later(int client, RandomGenerator random, Consumer<SimMember> task) {
         context.recorder().after(client, random.nextLong(PAUSE_NANOS_MAX), () -> {
             if (!context.recorder().isClosed()) {
-                Optional<SimMember> member = context.recorder()
-                        .anyMember(random)
-                        .filter(each ->
-                                each.member().store().membership().featureLevel() >= FeatureLevel.ISOLATED_USERS);
+                Optional<SimMember> member = context.recorder().anyMember(random);
                 member.ifPresentOrElse(task, () -> later(client, random, task));
             }
         });

@@ -13,7 +13,7 @@ public sealed interface PeerMessage {
     /// A batch of commands for the leader of `term`, to be appended in that term or never.
     record Forward(long term, long batchId, byte[] payload) implements PeerMessage {}
 
-    /// A batch of bulk work, which the leader may hold back. Sent from feature level 2 on.
+    /// A batch of bulk work, which the leader may hold back.
     ///
     /// @param user the same number for all batches of a user
     record ForwardBulk(int user, Forward forward) implements PeerMessage {}

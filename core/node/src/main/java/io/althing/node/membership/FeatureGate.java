@@ -6,7 +6,6 @@ import io.althing.raft.RaftRole;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberRecord;
 import io.althing.store.cluster.MembershipState;
-import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.MembershipChange;
 import io.althing.store.command.ModuleRejection;
@@ -103,15 +102,7 @@ public final class FeatureGate {
                 }
                 yield refusal;
             }
-            case AuthChange.LimitUser _, AuthChange.LimitRole _
-            when membershipState.featureLevel() < FeatureLevel.BOUNDED_WORK ->
-                new ModuleRejection("limits need feature level " + FeatureLevel.BOUNDED_WORK + " and the cluster uses "
-                        + membershipState.featureLevel()
-                        + ": upgrade all members first, or raise their --feature-level-max; `ctl doctor` names them");
-            case Command.AcceptClockJump _
-            when membershipState.featureLevel() < FeatureLevel.BOUNDED_WORK ->
-                new ModuleRejection("accepting a jump of the clocks needs feature level " + FeatureLevel.BOUNDED_WORK
-                        + ": upgrade all members first, or wait until the jump has lasted");
+
             default -> null;
         };
     }

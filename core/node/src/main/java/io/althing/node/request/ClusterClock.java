@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /// The time that state machines see: the leader writes it into each log entry. Any thread.
 ///
@@ -44,7 +43,6 @@ public final class ClusterClock implements InstantSource {
     private final WallClock wallClock;
     private final MonotonicClock monotonicClock;
     private final VoterClocks voterClocks;
-    private final BooleanSupplier mayAnnounceSteps;
 
     /// The time of the last entry that was written or applied.
     private long lastMillis;
@@ -68,18 +66,12 @@ public final class ClusterClock implements InstantSource {
     private long leaderHoldEndNanos;
 
     /// @param lastMillis the time of the last entry in this member's log; 0 if none has a time
-    /// @param mayAnnounceSteps returns whether all members can read an [EntryTime] with a step
-    public ClusterClock(
-            MemberId self,
-            WallClock wallClock,
-            MonotonicClock monotonicClock,
-            long lastMillis,
-            BooleanSupplier mayAnnounceSteps) {
+    public ClusterClock(MemberId self, WallClock wallClock, MonotonicClock monotonicClock, long lastMillis) {
         this.voterClocks = new VoterClocks(self);
         this.wallClock = wallClock;
         this.monotonicClock = monotonicClock;
         this.lastMillis = lastMillis;
-        this.mayAnnounceSteps = mayAnnounceSteps;
+
         this.updatedNanos = monotonicClock.nanoTime();
         this.leaderHoldEndNanos = updatedNanos;
     }
@@ -115,10 +107,9 @@ public final class ClusterClock implements InstantSource {
     }
 
     /// No monotonic clock has measured the stop, so a long one cannot be told from a jump, and is held back
-    /// like one. A hold that cannot announce its step would shorten new delays after each long stop.
+    /// like one.
     private long afterStopOfAll(long majorityMillis) {
-        boolean isHeld =
-                lastMillis != 0 && majorityMillis - lastMillis > HOLD_MILLIS_MAX && mayAnnounceSteps.getAsBoolean();
+        boolean isHeld = lastMillis != 0 && majorityMillis - lastMillis > HOLD_MILLIS_MAX;
         return isHeld ? lastMillis : majorityMillis;
     }
 
@@ -213,7 +204,7 @@ public final class ClusterClock implements InstantSource {
     /// Returns a copy of an encoded batch with the time of this call. Only on the leader.
     public synchronized byte[] stamp(byte[] payload) {
         lastMillis = millis();
-        boolean hasStep = behindMillis > 0 && mayAnnounceSteps.getAsBoolean();
+        boolean hasStep = behindMillis > 0;
         return CommandBatch.withTime(
                 payload,
                 hasStep

@@ -8,7 +8,7 @@ import java.util.List;
 /// Commands of one member that share a log entry.
 ///
 /// Layout: version (1 byte), time, origin, incarnation, batch id (8 bytes each),
-/// count (4), then per command its length (4) and bytes. Version 4, from feature level 2 on, is for
+/// count (4), then per command its length (4) and bytes. Version 4 is for
 /// a time that announces a step: when it is taken and its size follow at the end (8 bytes each).
 ///
 /// @param time when the leader appended it: see [ClusterClock]; 0 on its way to the leader

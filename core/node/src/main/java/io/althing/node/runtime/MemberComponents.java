@@ -29,7 +29,6 @@ import io.althing.raft.RecoveredState;
 import io.althing.raft.log.LogEntry;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.MembershipChange;
 import java.util.List;
 
@@ -130,8 +129,7 @@ final class MemberComponents {
                 options.self(),
                 environment.wallClock(),
                 environment.monotonicClock(),
-                StartupRecovery.lastTimeMillis(recovered, store),
-                () -> store.membership().featureLevel() >= FeatureLevel.BOUNDED_WORK);
+                StartupRecovery.lastTimeMillis(recovered, store));
         clock.voters(raft.status().configuration().voters());
         return clock;
     }
@@ -270,9 +268,8 @@ final class MemberComponents {
             }
         } else if (leaderInfo.leader() != null) {
             var forward = new PeerMessage.Forward(batch.addressedTerm, batch.id, batch.payload);
-            PeerMessage message = bulkUser != null && store.membership().featureLevel() >= FeatureLevel.BOUNDED_WORK
-                    ? new PeerMessage.ForwardBulk(bulkUser.hashCode(), forward)
-                    : forward;
+            PeerMessage message =
+                    bulkUser != null ? new PeerMessage.ForwardBulk(bulkUser.hashCode(), forward) : forward;
             environment.peerNetwork().send(leaderInfo.leader(), message);
         }
     }

@@ -22,7 +22,7 @@ class ClusterClockTest {
 
     private final List<Machine> machines = new ArrayList<>();
     private long passedMillis;
-    private boolean mayAnnounceSteps = true;
+
     private int leader;
 
     private final class Machine {
@@ -32,8 +32,7 @@ class ClusterClockTest {
         ClusterClock clock = create(0);
 
         ClusterClock create(long lastMillis) {
-            return new ClusterClock(
-                    id, () -> now() + errorMillis, () -> passedMillis * 1_000_000, lastMillis, () -> mayAnnounceSteps);
+            return new ClusterClock(id, () -> now() + errorMillis, () -> passedMillis * 1_000_000, lastMillis);
         }
 
         void start(long lastMillis) {
@@ -245,16 +244,6 @@ class ClusterClockTest {
         assertThat(stamp()).isEqualTo(new EntryTime(START - 30 * DAY, START - 30 * DAY + HOLD, 30 * DAY));
 
         pass(HOLD);
-        assertTimeIsTrue();
-    }
-
-    @Test
-    void atTheFirstFeatureLevelNoStepIsAnnounced() {
-        mayAnnounceSteps = false;
-        start(START - 30 * DAY, 0);
-        assertTimeIsTrue();
-
-        setAll(4 * DAY);
         assertTimeIsTrue();
     }
 

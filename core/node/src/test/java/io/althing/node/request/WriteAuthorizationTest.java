@@ -7,7 +7,6 @@ import io.althing.store.Store;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -114,7 +113,6 @@ class WriteAuthorizationTest {
 
     @Test
     void theLogExplainsARefusalForTheLeaseOfAnotherUser() {
-        apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
         apply(Command.GrantLease.ofSeconds(0xabc, 60));
         var put = new Command.Put(Bytes.utf8("own"), Bytes.EMPTY, 0xabc, false, false, false);
         var lock = new Command.Transaction(List.of(), List.of(put), List.of());

@@ -1,18 +1,14 @@
 package io.althing.store.account;
 
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEntry;
 
 /// What is charged to one user, found by its [io.althing.store.auth.User#account] as eight bytes.
 public final class AccountEntry extends TreeEntry {
-    /// Current keys and values in all keyspaces. After [#atLevel], all that counts for the user's limit.
+    /// All that counts for the user's limit: current keys and values in all keyspaces, and the memory
+    /// that the user's keys and leases need besides.
     public final long storedBytes;
-
-    /// The memory of the user's keys and leases, besides the keys and values themselves.
-    final long overheadBytes;
 
     /// Commands that were refused by the user's limit since the store was opened. Only for operators: it
     /// differs between members, so nothing may depend on it.
@@ -21,25 +17,18 @@ public final class AccountEntry extends TreeEntry {
     /// The leases that the user owns.
     public final int leases;
 
-    AccountEntry(long account, long storedBytes, long overheadBytes, long refusals, int leases) {
+    AccountEntry(long account, long storedBytes, long refusals, int leases) {
         super(keyOf(account));
         this.leases = leases;
         this.storedBytes = storedBytes;
-        this.overheadBytes = overheadBytes;
+
         this.refusals = refusals;
     }
 
     /// Returns an empty entry for an account that has none.
     public static AccountEntry find(Tree<AccountEntry> accounts, long account) {
         var found = accounts.get(keyOf(account));
-        return found == null ? new AccountEntry(account, 0, 0, 0, 0) : found;
-    }
-
-    /// Returns this account with the stored bytes that a feature level counts.
-    public AccountEntry atLevel(int featureLevel) {
-        return featureLevel < FeatureLevel.ISOLATED_USERS
-                ? this
-                : new AccountEntry(new ByteReader(key()).readLong(), storedBytes + overheadBytes, 0, refusals, leases);
+        return found == null ? new AccountEntry(account, 0, 0, 0) : found;
     }
 
     private static byte[] keyOf(long account) {

@@ -40,11 +40,7 @@ public final class PendingAccounts {
         if (account != 0) {
             var before = get(account);
             accounts.put(new AccountEntry(
-                    account,
-                    before.storedBytes + bytes,
-                    before.overheadBytes + overheadBytes,
-                    before.refusals,
-                    before.leases));
+                    account, before.storedBytes + bytes + overheadBytes, before.refusals, before.leases));
         }
     }
 
@@ -57,12 +53,8 @@ public final class PendingAccounts {
         if (!owner.isEmpty()) {
             long account = User.account(owner);
             var before = get(account);
-            accounts.put(new AccountEntry(
-                    account,
-                    before.storedBytes,
-                    before.overheadBytes + bytes,
-                    before.refusals,
-                    before.leases + change));
+            accounts.put(
+                    new AccountEntry(account, before.storedBytes + bytes, before.refusals, before.leases + change));
         }
     }
 
@@ -83,8 +75,7 @@ public final class PendingAccounts {
 
     void countRefusal(long account) {
         var before = get(account);
-        accounts.put(new AccountEntry(
-                account, before.storedBytes, before.overheadBytes, before.refusals + 1, before.leases));
+        accounts.put(new AccountEntry(account, before.storedBytes, before.refusals + 1, before.leases));
     }
 
     /// Returns what takes back all changes that come after this call.

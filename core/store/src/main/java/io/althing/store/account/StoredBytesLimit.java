@@ -3,9 +3,7 @@ package io.althing.store.account;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserPermissions;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,51 +19,44 @@ public final class StoredBytesLimit {
 
     private final PendingAccounts accounts;
     private final Supplier<Runnable> savepoints;
-    private final LongSupplier liveBytes;
 
     /// @param savepoints returns what takes back all later changes of the command under way
-    /// @param liveBytes returns the bytes of all keyspaces
-    public StoredBytesLimit(PendingAccounts accounts, Supplier<Runnable> savepoints, LongSupplier liveBytes) {
+    public StoredBytesLimit(PendingAccounts accounts, Supplier<Runnable> savepoints) {
         this.accounts = accounts;
         this.savepoints = savepoints;
-        this.liveBytes = liveBytes;
     }
 
     /// Returns the result of the change, or null if the limit refuses it. Does not end the command.
     ///
     /// @param takesSpace false for a command that is allowed while the store is full
-    public <T> @Nullable T apply(UserPermissions user, boolean takesSpace, int featureLevel, Supplier<T> change) {
+    public <T> @Nullable T apply(UserPermissions user, boolean takesSpace, Supplier<T> change) {
         long limit = user.limits().get(UserLimit.STORED_BYTES);
-        boolean isFree = limit == UserLimits.UNLIMITED || (!takesSpace && featureLevel < FeatureLevel.ISOLATED_USERS);
+
         accounts.writer = user.account();
         try {
-            return isFree ? change.get() : within(limit, takesSpace, featureLevel, change);
+            return limit == UserLimits.UNLIMITED ? change.get() : within(limit, takesSpace, change);
         } finally {
             accounts.writer = 0;
         }
     }
 
-    private <T> @Nullable T within(long limit, boolean takesSpace, int featureLevel, Supplier<T> change) {
+    private <T> @Nullable T within(long limit, boolean takesSpace, Supplier<T> change) {
         long account = accounts.writer;
         var savepoint = savepoints.get();
-        var before = accounts.get(account).atLevel(featureLevel);
-        long allBefore = allBytes(featureLevel);
+        var before = accounts.get(account);
+        long allBefore = accounts.totalBytes;
         T result = change.get();
-        var after = accounts.get(account).atLevel(featureLevel);
+        var after = accounts.get(account);
         // The end of a session can leave more behind than it deletes, such as Consul's lock delays.
         boolean fits = takesSpace
                 ? after.storedBytes <= limit
                 : (after.storedBytes - RESERVE_BYTES) / 2 <= limit || after.leases < before.leases;
         // A command that frees space is applied, even if it takes keys over from other users.
-        if (fits || after.storedBytes <= before.storedBytes || allBytes(featureLevel) < allBefore) {
+        if (fits || after.storedBytes <= before.storedBytes || accounts.totalBytes < allBefore) {
             return result;
         }
         savepoint.run();
         accounts.countRefusal(account);
         return null;
-    }
-
-    private long allBytes(int featureLevel) {
-        return featureLevel < FeatureLevel.ISOLATED_USERS ? liveBytes.getAsLong() : accounts.totalBytes;
     }
 }

@@ -32,9 +32,9 @@ public sealed interface AuthChange extends Command {
 
     record RevokePermission(String role, KeyRange range) implements AuthChange {}
 
-    /// Changes some limits of a user. Needs [io.althing.store.cluster.FeatureLevel#BOUNDED_WORK].
+    /// Changes some limits of a user.
     record LimitUser(String name, UserLimits change) implements AuthChange {}
 
-    /// Changes some limits of a role. Needs [io.althing.store.cluster.FeatureLevel#BOUNDED_WORK].
+    /// Changes some limits of a role.
     record LimitRole(String name, UserLimits change) implements AuthChange {}
 }

@@ -185,7 +185,7 @@ public sealed interface Command
     record MoveLeader(long target) implements Command {}
 
     /// Changes nothing in the store: when the leader of the entry's term has applied it, the
-    /// cluster's time takes the jump that is held back. Needs feature level 2.
+    /// cluster's time takes the jump that is held back.
     ///
     /// @param jumpMillisMax a larger jump is not the one that the operator has seen, and stays held
     record AcceptClockJump(long jumpMillisMax) implements Command {}

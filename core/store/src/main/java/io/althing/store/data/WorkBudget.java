@@ -89,7 +89,7 @@ public final class WorkBudget {
     private final TreeMap<String, long[]> takenByUsers = new TreeMap<>();
     private long entryBytes;
     private String user = "";
-    private boolean isInForce;
+
     private boolean isEnforced;
     private @Nullable Excess excess;
 
@@ -101,7 +101,7 @@ public final class WorkBudget {
     /// Returns the budget of one read, with lower limits.
     public static WorkBudget forRead(long stepsMax, long bytesMax) {
         var budget = new WorkBudget();
-        budget.begin("", 0, true);
+        budget.begin("", 0);
         Arrays.setAll(budget.own, i -> (COMMANDS_PER_READ - 1) * MAX[i]);
         budget.own[STEPS] = Math.min(budget.own[STEPS], stepsMax - STEPS_MAX);
         budget.own[READ] = Math.min(budget.own[READ], bytesMax - READ_BYTES_MAX);
@@ -162,14 +162,13 @@ public final class WorkBudget {
     }
 
     /// Returns whether work that can continue in a later entry should stop now: a quarter of the budget
-    /// is used. Do the first piece of the work without asking, so that it always makes progress. Always
-    /// false below feature level 2.
+    /// is used. Do the first piece of the work without asking, so that it always makes progress.
     public boolean isSpent() {
         boolean isSpent = excess != null;
         for (int i = 0; i < MAX.length; i++) {
             isSpent |= used[i] > (own[i] + shared[i]) / 4;
         }
-        return isSpent && isInForce;
+        return isSpent;
     }
 
     /// Returns whether a limit refuses the command now.
@@ -209,8 +208,7 @@ public final class WorkBudget {
     ///
     /// @param caller the name of its user; empty if it has none
     /// @param requestBytes the size of its requests to state machine modules
-    /// @param hasLimits false to count only
-    public void begin(String caller, long requestBytes, boolean hasLimits) {
+    public void begin(String caller, long requestBytes) {
         long[] ofUser = takenByUsers.getOrDefault(caller, NOTHING);
         for (int i = 0; i < MAX.length; i++) {
             used[i] = 0;
@@ -219,8 +217,8 @@ public final class WorkBudget {
             shared[i] = Math.max(0, Math.min(MAX[i] - ofUser[i], MAX[i] * 3 / 2 - takenFromEntry[i]));
         }
         user = caller;
-        isInForce = hasLimits;
-        isEnforced = hasLimits;
+
+        isEnforced = true;
         excess = null;
     }
 

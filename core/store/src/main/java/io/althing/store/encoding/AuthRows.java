@@ -103,7 +103,7 @@ public final class AuthRows {
         return withLimits(out, user.limits());
     }
 
-    /// A row without limits is the same as at the first feature level.
+    /// Most users and roles have no limits, and their rows end before them.
     private static byte[] withLimits(ByteWriter out, UserLimits limits) {
         return (limits.isEmpty() ? out : limits.write(out)).toByteArray();
     }

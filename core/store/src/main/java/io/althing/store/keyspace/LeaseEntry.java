@@ -14,7 +14,7 @@ public final class LeaseEntry extends TreeEntry {
     /// Whether a state machine module granted it for itself.
     public final boolean isOfModule;
 
-    /// The user who granted it; empty if it was granted without a user, or before feature level 2.
+    /// The user who granted it; empty if it was granted without a user.
     public final String owner;
 
     public LeaseEntry(long id, long ttlMillis, long grantIndex, boolean isOfModule, String owner) {

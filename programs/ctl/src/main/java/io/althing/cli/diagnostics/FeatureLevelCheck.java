@@ -34,8 +34,7 @@ final class FeatureLevelCheck {
                         CHECK,
                         name(each.getKey()),
                         "it holds the cluster at feature level " + inUse + ", and others support " + highest,
-                        "upgrade it, raise its --feature-level-max, or start or remove it if it has never run:"
-                                + " budgets of commands and limits of users need level 2"))
+                        "upgrade it, raise its --feature-level-max, or start or remove it if it has never run"))
                 .toList();
         return behind.isEmpty() ? List.of(Finding.ok(CHECK, "cluster", "it uses feature level " + inUse)) : behind;
     }

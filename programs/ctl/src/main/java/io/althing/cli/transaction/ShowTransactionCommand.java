@@ -116,17 +116,16 @@ final class ShowTransactionCommand extends ClusterCommand {
         ListTransactionsCommand.add(out, "backward", branch.backward());
         Json.add(out, "input", branch.input());
         Json.add(out, "result", description.result());
-        if (description.times() instanceof BranchDescription.Times times) {
-            out.add(
-                    "times",
-                    Json.object(
-                            "added", times.added(),
-                            "tried", times.tried(),
-                            "forward", times.forward(),
-                            "forwardEnded", times.forwardEnded(),
-                            "backward", times.backward(),
-                            "backwardEnded", times.backwardEnded()));
-        }
+        var times = description.times();
+        out.add(
+                "times",
+                Json.object(
+                        "added", times.added(),
+                        "tried", times.tried(),
+                        "forward", times.forward(),
+                        "forwardEnded", times.forwardEnded(),
+                        "backward", times.backward(),
+                        "backwardEnded", times.backwardEnded()));
         return out;
     }
 }

@@ -67,8 +67,7 @@ final class ClusterAttention {
             return MemberReport.unreachable(
                     name, endpoint, member.has("error") ? member.get("error").getAsString() : "no response");
         }
-        // A member of an earlier version does not tell its time.
-        boolean hasTime = status.has("nowMillis");
+
         double tookMillis = member.get("answerMicros").getAsLong() / 1e3;
         double askedMillis = member.get("answeredMillis").getAsLong() - tookMillis / 2;
         return new MemberReport(
@@ -77,8 +76,8 @@ final class ClusterAttention {
                 Optional.of(status(status, metrics)),
                 "",
                 metrics,
-                hasTime ? Optional.of(status) : Optional.empty(),
-                hasTime ? status.get("nowMillis").getAsLong() - askedMillis : 0,
+                Optional.of(status),
+                status.get("nowMillis").getAsLong() - askedMillis,
                 tookMillis + 2);
     }
 

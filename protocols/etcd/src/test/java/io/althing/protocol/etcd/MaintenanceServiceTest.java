@@ -80,7 +80,7 @@ class MaintenanceServiceTest {
         assertThat(status.getHeader().getRevision()).isEqualTo(2);
         assertThat(status.getLeader()).isEqualTo(SoloMember.ID);
         assertThat(status.getRaftTerm()).isEqualTo(SoloMember.TERM);
-        // The first entry raised the feature level.
+        // The member has applied one entry at its start.
         assertThat(status.getRaftIndex()).isEqualTo(2);
         assertThat(status.getRaftAppliedIndex()).isEqualTo(2);
         assertThat(status.getDbSizeInUse()).isPositive();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param locks up to 100 rows that no other transaction may change; only used by Seata clients
 /// @param isShortened whether input, result and locks are omitted, because they exceed 2 MiB for
 ///     all branches together
-/// @param times the times of the branch's events; null if the cluster has not recorded them
+/// @param times the times of the branch's events
 public record BranchDescription(
         Branch branch,
         List<String> after,
@@ -30,7 +30,7 @@ public record BranchDescription(
         boolean isStuck,
         List<String> locks,
         boolean isShortened,
-        @Nullable Times times) {
+        Times times) {
     private static final String PREFIX = "BRANCH_";
 
     public BranchDescription {
@@ -91,6 +91,6 @@ public record BranchDescription(
                 wire.getStuck(),
                 wire.getLocksList(),
                 wire.getShortened(),
-                wire.hasTimes() ? Times.of(wire.getTimes()) : null);
+                Times.of(wire.getTimes()));
     }
 }

@@ -1,6 +1,5 @@
 package io.althing.simulation.cluster;
 
-import io.althing.store.cluster.FeatureLevel;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -14,7 +13,7 @@ final class ClockFaults {
     /// @param amount see [io.althing.simulation.script.SimFaultKind#CLOCK_JUMP]
     static boolean jump(SimCluster cluster, SimMember victim, long amount, Consumer<String> trace) {
         boolean hasTime = cluster.up().stream()
-                .anyMatch(each -> each.member().store().membership().featureLevel() >= FeatureLevel.BOUNDED_WORK);
+                .anyMatch(each -> each.member().store().applied().timeMillis() != 0);
         boolean isOnlyOne = cluster.size() > 1
                 && cluster.members().stream().allMatch(each -> each.equals(victim) || each.wallJumpMillis == 0);
         if (amount != 0 && !hasTime && !isOnlyOne) {

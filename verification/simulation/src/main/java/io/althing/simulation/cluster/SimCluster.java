@@ -40,8 +40,8 @@ public final class SimCluster {
     }
 
     private SimMember machine(MemberId id, boolean isFounder, List<MemberId> members) {
-        // Some machines start with an older version and are upgraded at a restart. The newer version
-        // differs only in its level.
+        // Some machines start with an older version and are upgraded at a restart. The versions
+        // differ only in their levels, which exist only here.
         boolean isOldFirst =
                 isFounder && scheduler.randomness().of("versions", id.value()).nextInt(3) == 0;
         return new SimMember(
@@ -53,7 +53,7 @@ public final class SimCluster {
                         id,
                         isFounder,
                         members,
-                        isOldFirst && run == 1 ? FeatureLevel.NEWEST : FeatureLevel.NEWEST + 1));
+                        isOldFirst && run == 1 ? FeatureLevel.NEWEST + 1 : FeatureLevel.NEWEST + 2));
     }
 
     private MemberOptions options(MemberId id, boolean isFounder, List<MemberId> members, int featureLevel) {

@@ -4,7 +4,6 @@ import static io.althing.feature.config.state.ConfigFixture.ORDERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.WorkBudget;
@@ -17,7 +16,6 @@ class ConfigBudgetTest {
 
     @Test
     void aThousandRollbacksInOneEntryTakeLimitedMemoryAndLeaveSmallRequestsAlone() {
-        fixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
         long release = fixture.done(ConfigFixture.publish(ORDERS, "a=" + "x".repeat(1_000_000 - 2)));
         var rollBack = ConfigModule.MACHINE.command(
                 fixture.request(0, new ConfigOperation.RollBack(ORDERS, release, ConfigOperation.ANY)));

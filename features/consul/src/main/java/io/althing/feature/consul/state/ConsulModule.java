@@ -20,7 +20,6 @@ import io.althing.platform.state.Row;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.cluster.AuditAction;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
@@ -92,8 +91,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
             throw invalidSession(id);
         }
         // As in Consul, the permission for the node is enough for an idle session.
-        if (keys.featureLevel() >= FeatureLevel.ISOLATED_USERS
-                && !keys.hasClientLease(session.lease())
+        if (!keys.hasClientLease(session.lease())
                 && !ENTRIES.attachedTo(keys, session.lease()).isEmpty()) {
             throw foreignSession(id);
         }
@@ -137,7 +135,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     /// [io.althing.store.command.Authorizer#checkLease].
     static long usableLeaseOf(@Nullable UUID session, KeyspaceView keys) {
         long lease = leaseOf(session, keys);
-        if (session != null && keys.featureLevel() >= FeatureLevel.ISOLATED_USERS && !keys.hasClientLease(lease)) {
+        if (session != null && !keys.hasClientLease(lease)) {
             throw foreignSession(session);
         }
         return lease;
@@ -254,7 +252,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     @Override
     public List<Bytes> namesOf(long lease, KeyspaceView keys) {
         List<String> locked = ENTRIES.attachedTo(keys, lease);
-        if (locked.isEmpty() && keys.featureLevel() >= FeatureLevel.ISOLATED_USERS) {
+        if (locked.isEmpty()) {
             // Many users create sessions on one node, so an idle one is for its owner only.
             return List.of();
         }

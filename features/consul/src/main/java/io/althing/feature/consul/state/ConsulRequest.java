@@ -3,10 +3,8 @@ package io.althing.feature.consul.state;
 import io.althing.feature.consul.state.acl.AclPolicy;
 import io.althing.feature.consul.state.acl.AclRole;
 import io.althing.feature.consul.state.acl.AclToken;
-import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.platform.encoding.ValueCodec;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.util.List;
@@ -83,22 +81,16 @@ public sealed interface ConsulRequest {
     record DeleteQuery(UUID id, String name) implements ConsulRequest {}
 
     /// @param isNew whether it must not exist; otherwise it must
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record PutAclPolicy(AclPolicy policy, boolean isNew) implements ConsulRequest {}
 
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record DeleteAclPolicy(UUID id) implements ConsulRequest {}
 
     /// @param isNew whether it must not exist; otherwise it must
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record PutAclRole(AclRole role, boolean isNew) implements ConsulRequest {}
 
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record DeleteAclRole(UUID id) implements ConsulRequest {}
 
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record PutAclToken(AclToken token, AclToken.Change change) implements ConsulRequest {}
 
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record DeleteAclToken(UUID accessor) implements ConsulRequest {}
 }

@@ -9,7 +9,6 @@ import io.althing.feature.consul.state.ConsulResponse.Reason;
 import io.althing.feature.consul.state.ConsulTables.Change;
 import io.althing.feature.consul.state.ConsulTables.Content;
 import io.althing.platform.state.Empty;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.util.Objects;
 import java.util.UUID;
@@ -52,9 +51,7 @@ final class KvWriter {
     }
 
     KvEntry unlock(KvOperation operation, KvEntry before) {
-        if (keys.featureLevel() >= FeatureLevel.ISOLATED_USERS) {
-            ConsulModule.usableLeaseOf(operation.session(), keys);
-        }
+        ConsulModule.usableLeaseOf(operation.session(), keys);
         return put(operation, before.lockIndex(), null, 0, before);
     }
 

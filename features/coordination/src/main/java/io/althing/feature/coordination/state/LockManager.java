@@ -15,7 +15,6 @@ import io.althing.feature.coordination.state.CoordinationRequest.Acquire;
 import io.althing.feature.coordination.state.CoordinationTables.HoldKey;
 import io.althing.feature.coordination.state.CoordinationTables.SessionHold;
 import io.althing.platform.state.Row;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
@@ -342,7 +341,7 @@ final class LockManager {
         long heir = delaySeconds > 0 && !held.isEmpty() ? keys.grantLease(Duration.ofSeconds(delaySeconds)) : 0;
         for (SessionHold each : held) {
             var hold = Objects.requireNonNull(queries.hold(each.resource(), each.ownerId()));
-            if (keys.featureLevel() >= FeatureLevel.BOUNDED_WORK && hold.timer() != 0) {
+            if (hold.timer() != 0) {
                 // Otherwise each hold of a timer would look at all its others.
                 TIMERS.delete(keys, hold.timer());
                 keys.endLease(hold.timer());

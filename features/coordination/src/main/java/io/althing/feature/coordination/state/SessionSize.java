@@ -1,6 +1,5 @@
 package io.althing.feature.coordination.state;
 
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 
@@ -13,9 +12,7 @@ final class SessionSize {
 
     /// Refuses a request for so many resources. Each waiting request counts as one of the same size.
     static void require(Workspace keys, long session, int resources) {
-        if (keys.featureLevel() < FeatureLevel.BOUNDED_WORK) {
-            return;
-        }
+
         long claims = (CoordinationTables.WAITS.where(session).count(keys) + 1L) * resources
                 + CoordinationTables.SESSION_HOLDS.where(session).count(keys)
                 + CoordinationTables.SESSION_WORKERS.where(session).count(keys);

@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.platform.state.Refusal;
 import io.althing.store.Store;
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.Command;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import java.util.List;
@@ -20,7 +18,6 @@ class CoordinationBudgetTest {
 
     @BeforeEach
     void open() {
-        fixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
         fixture.open(1, 2, 3);
     }
 

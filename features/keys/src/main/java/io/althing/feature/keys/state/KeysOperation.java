@@ -1,8 +1,5 @@
 package io.althing.feature.keys.state;
 
-import static io.althing.store.cluster.FeatureLevel.STACKS_AND_TASKS;
-
-import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.List;
@@ -10,7 +7,6 @@ import java.util.List;
 /// The operations of transactions over keys. keys.proto and shards.proto describe them.
 
 public sealed interface KeysOperation {
-    @Since(STACKS_AND_TASKS)
     record TakeLock(TxId transaction, KeyName name, String user, String label) implements KeysOperation, Validated {
         private static final int LABEL_MAX = 100;
 
@@ -25,51 +21,38 @@ public sealed interface KeysOperation {
     }
 
     /// The first command of a batch whose other commands write the ordinary keys.
-    @Since(STACKS_AND_TASKS)
     record CommitOrdinary(TxId transaction, long snapshot, ReadSet reads, List<Bytes> puts, List<Bytes> deletes)
             implements KeysOperation {}
 
-    @Since(STACKS_AND_TASKS)
     record RollBack(TxId transaction) implements KeysOperation {}
 
-    @Since(STACKS_AND_TASKS)
     record NextTimestamp() implements KeysOperation {}
 
     /// Precedes a read, so that later commits in one step get a greater timestamp.
-    @Since(STACKS_AND_TASKS)
     record Observe(long timestamp) implements KeysOperation {}
 
-    @Since(STACKS_AND_TASKS)
     record CommitInOneStep(TxId transaction, long snapshot, ReadSet reads, List<ShardWrite> writes)
             implements KeysOperation {}
 
-    @Since(STACKS_AND_TASKS)
     record Prewrite(TxId transaction, long snapshot, String primaryCluster, List<ShardWrite> writes)
             implements KeysOperation {}
 
-    @Since(STACKS_AND_TASKS)
     record ValidateReads(TxId transaction, long snapshot, long timestamp, ReadSet reads) implements KeysOperation {}
 
-    @Since(STACKS_AND_TASKS)
     record CommitPrimary(TxId transaction, long timestamp) implements KeysOperation {}
 
     /// @param timestamp 0 rolls back
-    @Since(STACKS_AND_TASKS)
     record FinishSecondaries(TxId transaction, long timestamp) implements KeysOperation {}
 
-    @Since(STACKS_AND_TASKS)
     record ForgetDecision(TxId transaction) implements KeysOperation {}
 
     /// Changes the map or moves a range. Only root may send these.
-    @Since(STACKS_AND_TASKS)
     record Administer(MapChange change) implements KeysOperation {}
 
-    @Since(STACKS_AND_TASKS)
     record CountConflicts(List<Conflicts> counts) implements KeysOperation {}
 
     record Conflicts(KeyName name, long count) {}
 
     /// Ends transactions after their deadline, and deletes old outcomes and versions.
-    @Since(STACKS_AND_TASKS)
     record CleanUp() implements KeysOperation {}
 }

@@ -3,7 +3,6 @@ package io.althing.feature.keys.state;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.SortedMap;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 /// The tables of transactions over keys.
 
 public final class KeysTables {
-    private static final int LEVEL = FeatureLevel.STACKS_AND_TASKS;
 
     /// A pessimistic transaction.
     public record Open(String user, String label, long sinceMillis) {}
@@ -86,39 +84,29 @@ public final class KeysTables {
             RangeOwners ranges,
             @Nullable RangeMove move) {}
 
-    public static final Table<TxId, Open> OPEN =
-            Table.of(1, "open", TxId.class, Open.class).since(LEVEL);
+    public static final Table<TxId, Open> OPEN = Table.of(1, "open", TxId.class, Open.class);
 
-    public static final Table<Held, Empty> HELD =
-            Table.ofKeys(3, "held", Held.class).since(LEVEL);
+    public static final Table<Held, Empty> HELD = Table.ofKeys(3, "held", Held.class);
 
     public static final Table<KeyName, TxId> HOLDERS = Table.of(2, "holders", KeyName.class, TxId.class)
-            .since(LEVEL)
             .indexedBy(HELD, (name, holder) -> List.of(new Held(holder, name)));
 
-    static final Table<Queued, Empty> QUEUES =
-            Table.ofKeys(5, "queues", Queued.class).since(LEVEL);
+    static final Table<Queued, Empty> QUEUES = Table.ofKeys(5, "queues", Queued.class);
 
     public static final Table<TxId, Wait> WAITS = Table.of(4, "waits", TxId.class, Wait.class)
-            .since(LEVEL)
             .indexedBy(QUEUES, (waiter, wait) -> List.of(new Queued(wait.name, wait.turn, waiter)));
 
-    static final Table<OutcomeKey, Ending> OUTCOMES =
-            Table.of(6, "outcomes", OutcomeKey.class, Ending.class).since(LEVEL);
+    static final Table<OutcomeKey, Ending> OUTCOMES = Table.of(6, "outcomes", OutcomeKey.class, Ending.class);
 
     /// By a hash of ordinary keys. The revision of a row is that of the last deletion by a
     /// transaction.
-    static final Table<Integer, Empty> DELETIONS =
-            Table.ofKeys(7, "deletions", Integer.class).since(LEVEL);
+    static final Table<Integer, Empty> DELETIONS = Table.ofKeys(7, "deletions", Integer.class);
 
-    public static final Table<KeyName, Tally> CONFLICTS =
-            Table.of(8, "conflicts", KeyName.class, Tally.class).since(LEVEL);
+    public static final Table<KeyName, Tally> CONFLICTS = Table.of(8, "conflicts", KeyName.class, Tally.class);
 
-    static final Table<Garbage, Empty> GARBAGE =
-            Table.ofKeys(11, "garbage", Garbage.class).since(LEVEL);
+    static final Table<Garbage, Empty> GARBAGE = Table.ofKeys(11, "garbage", Garbage.class);
 
     public static final Table<Bytes, Latest> LATEST = Table.of(9, "latest", Bytes.class, Latest.class)
-            .since(LEVEL)
             .indexedBy(
                     GARBAGE,
                     (key, latest) -> latest.value == null
@@ -126,33 +114,26 @@ public final class KeysTables {
                             : List.of());
 
     static final Table<PastKey, Past> PAST = Table.of(10, "past", PastKey.class, Past.class)
-            .since(LEVEL)
             .indexedBy(
                     GARBAGE,
                     (key, past) -> List.of(new Garbage(past.collectMillis, key.key, key.replacedTimestamp, false)));
 
-    public static final Table<PrewrittenKey, Empty> PREWRITERS =
-            Table.ofKeys(13, "prewriters", PrewrittenKey.class).since(LEVEL);
+    public static final Table<PrewrittenKey, Empty> PREWRITERS = Table.ofKeys(13, "prewriters", PrewrittenKey.class);
 
     public static final Table<Bytes, Prewritten> PREWRITES = Table.of(12, "prewrites", Bytes.class, Prewritten.class)
-            .since(LEVEL)
             .indexedBy(PREWRITERS, (key, lock) -> List.of(new PrewrittenKey(lock.transaction, key)));
 
     /// Commits whose secondaries may still be locked. They stay until a client knows better.
-    public static final Table<TxId, Ending> DECISIONS =
-            Table.of(14, "decisions", TxId.class, Ending.class).since(LEVEL);
+    public static final Table<TxId, Ending> DECISIONS = Table.of(14, "decisions", TxId.class, Ending.class);
 
     /// The key of the tables with one row.
     public static final int ONLY = 0;
 
-    static final Table<Integer, Clock> CLOCK =
-            Table.of(15, "clock", Integer.class, Clock.class).since(LEVEL);
+    static final Table<Integer, Clock> CLOCK = Table.of(15, "clock", Integer.class, Clock.class);
 
-    public static final Table<Integer, Part> PART =
-            Table.of(16, "part", Integer.class, Part.class).since(LEVEL);
+    public static final Table<Integer, Part> PART = Table.of(16, "part", Integer.class, Part.class);
 
-    public static final Table<Integer, Home> HOME =
-            Table.of(17, "home", Integer.class, Home.class).since(LEVEL);
+    public static final Table<Integer, Home> HOME = Table.of(17, "home", Integer.class, Home.class);
 
     static final List<Table<?, ?>> ALL = List.of(
             OPEN, HOLDERS, WAITS, OUTCOMES, DELETIONS, CONFLICTS, LATEST, PAST, PREWRITES, DECISIONS, CLOCK, PART,

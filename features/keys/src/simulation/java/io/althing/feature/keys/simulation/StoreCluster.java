@@ -13,7 +13,6 @@ import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.Store;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MemoryBudget;
@@ -51,7 +50,6 @@ final class StoreCluster {
         this.scheduler = scheduler;
         this.timeMillis = timeMillis;
         IntStream.range(0, MEMBERS).forEach(_ -> members.add(new Replica()));
-        var _ = members.getFirst().write(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
     }
 
     UnaryMethods anyMember(RandomGenerator random) {

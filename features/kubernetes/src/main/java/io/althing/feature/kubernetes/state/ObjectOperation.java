@@ -1,8 +1,5 @@
 package io.althing.feature.kubernetes.state;
 
-import static io.althing.store.cluster.FeatureLevel.KUBERNETES_AND_REDIS;
-
-import io.althing.platform.encoding.Since;
 import org.jspecify.annotations.Nullable;
 
 /// The requests to the state machine `kubernetes`. The store checks no permission for a client's operation, so no
@@ -20,7 +17,6 @@ public sealed interface ObjectOperation {
     ///
     /// @param lifeMillis after which the object is deleted; 0 for never
     /// @param owner the object whose user pays for what a controller creates
-    @Since(KUBERNETES_AND_REDIS)
     record Put(
             StoredKey key,
             Condition condition,
@@ -30,10 +26,8 @@ public sealed interface ObjectOperation {
             @Nullable StoredKey owner)
             implements ObjectOperation {}
 
-    @Since(KUBERNETES_AND_REDIS)
     record Remove(StoredKey key, Condition condition, String user) implements ObjectOperation {}
 
     /// Deletes objects whose life is over.
-    @Since(KUBERNETES_AND_REDIS)
     record Expire() implements ObjectOperation {}
 }

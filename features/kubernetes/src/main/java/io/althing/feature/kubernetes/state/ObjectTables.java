@@ -1,7 +1,5 @@
 package io.althing.feature.kubernetes.state;
 
-import static io.althing.store.cluster.FeatureLevel.KUBERNETES_AND_REDIS;
-
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
@@ -13,31 +11,25 @@ public final class ObjectTables {
 
     record DeletionOrder(long revision, StoredKey key) {}
 
-    public static final Table<Expiry, Empty> EXPIRIES =
-            Table.ofKeys(2, "expiries", Expiry.class).since(KUBERNETES_AND_REDIS);
-    public static final Table<String, Empty> CLAIMS =
-            Table.ofKeys(3, "claims", String.class).since(KUBERNETES_AND_REDIS);
+    public static final Table<Expiry, Empty> EXPIRIES = Table.ofKeys(2, "expiries", Expiry.class);
+    public static final Table<String, Empty> CLAIMS = Table.ofKeys(3, "claims", String.class);
 
     public static final Table<StoredKey, StoredObject> OBJECTS = Table.of(
                     1, "objects", StoredKey.class, StoredObject.class)
-            .since(KUBERNETES_AND_REDIS)
             .indexedBy(
                     EXPIRIES,
                     (key, object) ->
                             object.expiryMillis() == 0 ? List.of() : List.of(new Expiry(object.expiryMillis(), key)))
             .indexedBy(CLAIMS, (_, object) -> object.content().claims());
 
-    static final Table<DeletionOrder, Empty> DELETION_ORDER =
-            Table.ofKeys(5, "deletion_order", DeletionOrder.class).since(KUBERNETES_AND_REDIS);
+    static final Table<DeletionOrder, Empty> DELETION_ORDER = Table.ofKeys(5, "deletion_order", DeletionOrder.class);
 
     /// The latest deletions of objects that were not created again.
     static final Table<StoredKey, ObjectDeletion> DELETIONS = Table.of(
                     4, "deletions", StoredKey.class, ObjectDeletion.class)
-            .since(KUBERNETES_AND_REDIS)
             .indexedBy(DELETION_ORDER, (key, deletion) -> List.of(new DeletionOrder(deletion.revision(), key)));
 
-    static final Table<ObjectMark, Long> MARKS =
-            Table.of(6, "marks", ObjectMark.class, Long.class).since(KUBERNETES_AND_REDIS);
+    static final Table<ObjectMark, Long> MARKS = Table.of(6, "marks", ObjectMark.class, Long.class);
 
     private ObjectTables() {}
 }

@@ -7,8 +7,6 @@ import io.althing.feature.kubernetes.state.ObjectOperation.Condition;
 import io.althing.feature.kubernetes.state.ObjectOutcome.Refused;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.Store;
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
@@ -17,7 +15,6 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ObjectStateTest {
@@ -27,11 +24,6 @@ class ObjectStateTest {
     private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(ObjectState.MACHINE));
     private long index;
     private long timeMillis = 1_000;
-
-    @BeforeEach
-    void raiseLevel() {
-        store.apply(TERM, ++index, List.of(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST)));
-    }
 
     @AfterEach
     void check() {

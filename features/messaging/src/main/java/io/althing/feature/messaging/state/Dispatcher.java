@@ -124,8 +124,7 @@ final class Dispatcher {
         if (DELIVERIES.where(topic.name(), group.name()).count(keys) >= DELIVERIES_MAX) {
             return null;
         }
-        var taken =
-                new TakenMessages(demand.messagesMax(), Math.min(demand.bytesMax(), BYTES_MAX), keys.featureLevel());
+        var taken = new TakenMessages(demand.messagesMax(), Math.min(demand.bytesMax(), BYTES_MAX));
         takeRetries(taken);
         int scannedBefore = scanned;
         int first = (int) (keys.nextRevision() % topic.queues());

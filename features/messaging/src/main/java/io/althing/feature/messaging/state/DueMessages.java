@@ -20,7 +20,6 @@ import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.platform.state.Table;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,7 +101,7 @@ final class DueMessages {
 
     /// The retries and dead letters of a group count for the user who has created or saved it.
     private long accountOfGroup(String group) {
-        return keys.featureLevel() < FeatureLevel.ISOLATED_USERS ? 0 : keys.accountOf(GROUPS.bytesOf(group));
+        return keys.accountOf(GROUPS.bytesOf(group));
     }
 
     /// Deletes some of the rows whose keys begin with a part, and runs the task again if more can be left.
@@ -154,7 +153,7 @@ final class DueMessages {
                 knownRevision = row.createRevision();
             }
             messages.add(next.message());
-            bytes += next.message().sizeBytes(keys.featureLevel());
+            bytes += next.message().sizeBytes();
         }
         send(topic, messages, account);
     }

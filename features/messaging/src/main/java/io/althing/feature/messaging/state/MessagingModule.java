@@ -19,7 +19,6 @@ import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.cluster.AuditAction;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -74,9 +73,7 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
 
     @Override
     public List<Bytes> namesOf(long lease, KeyspaceView keys) {
-        var members = keys.featureLevel() < FeatureLevel.STACKS_AND_TASKS
-                ? List.<MessagingTables.MemberKey>of()
-                : MessagingTables.MEMBERS.attachedTo(keys, lease);
+        var members = MessagingTables.MEMBERS.attachedTo(keys, lease);
         return Stream.concat(
                         consumersOf(lease, keys).stream().map(ConsumerKey::group),
                         members.stream().map(MessagingTables.MemberKey::group))

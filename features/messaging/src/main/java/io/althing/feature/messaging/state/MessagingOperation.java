@@ -5,9 +5,7 @@ import io.althing.feature.messaging.state.model.Handle;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.Topic;
-import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -81,8 +79,8 @@ public sealed interface MessagingOperation extends Validated
             String producer,
             long sequence,
             long deliverAtMillis,
-            @Since(FeatureLevel.ISOLATED_USERS) long account,
-            @Since(FeatureLevel.STACKS_AND_TASKS) @Nullable Integer queue)
+            long account,
+            @Nullable Integer queue)
             implements MessagingOperation {
         /// A year.
         @Limit(of = "delay of a message", unit = Limit.Unit.MILLISECONDS)

@@ -6,8 +6,6 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
-import io.althing.platform.encoding.Since;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import java.util.List;
 
@@ -19,7 +17,6 @@ public sealed interface OffsetOperation extends MessagingOperation {
     /// Makes a consumer a member of its group until the lease ends.
     ///
     /// @param client the id of the consumer; at most 512 characters
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record JoinGroup(String group, String client, GroupMember member, long lease) implements OffsetOperation {
         @Override
         public void validate() {
@@ -28,11 +25,9 @@ public sealed interface OffsetOperation extends MessagingOperation {
     }
 
     /// Removes a member, unless it has joined with another lease meanwhile.
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record LeaveGroup(String group, String client, long lease) implements OffsetOperation {}
 
     /// Stores where a group continues in a queue.
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record CommitOffset(String group, String topic, int queue, long offset) implements OffsetOperation {
         @Override
         public void validate() {
@@ -45,7 +40,6 @@ public sealed interface OffsetOperation extends MessagingOperation {
 
     /// Gives queues to one consumer of a group for a minute, or takes them back. Those that another
     /// consumer has stay with it. Result: [MessagingResponse.Locked].
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record LockQueues(String group, String client, List<MessagingTables.QueueKey> queues, boolean isRelease)
             implements OffsetOperation {
         @Limit(of = "queues that one request locks")
@@ -71,7 +65,6 @@ public sealed interface OffsetOperation extends MessagingOperation {
     /// @param topic that it was sent to
     /// @param retries the value of [Message#RETRIES] from now on
     /// @param delayMillis until it is in the topic of retries, at most a year; negative for a dead letter
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record SendBack(String group, String topic, Message message, int retries, long delayMillis)
             implements OffsetOperation {
         @Override

@@ -24,7 +24,6 @@ import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.state.Refusal;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -159,9 +158,7 @@ final class OffsetWriter {
     /// @param isTaken whether the group has had consumers to which the cluster delivers
     /// @return whether it has done that
     boolean replay(String group, StoredMessage deadLetter, boolean isTaken) {
-        if (keys.featureLevel() < FeatureLevel.STACKS_AND_TASKS
-                || MEMBERS.where(group).isEmpty(keys)
-                        && (isTaken || !TOPICS.contains(keys, ConsumerGroup.retries(group)))) {
+        if (MEMBERS.where(group).isEmpty(keys) && (isTaken || !TOPICS.contains(keys, ConsumerGroup.retries(group)))) {
             return false;
         }
         writer.send(retries(group), List.of(deadLetter.message().withRetries(0)));
@@ -173,9 +170,7 @@ final class OffsetWriter {
     ///
     /// @param offsets of the first queue and of those that follow it
     void announceSeek(String group, String topic, int firstQueue, List<Long> offsets) {
-        var member = keys.featureLevel() < FeatureLevel.STACKS_AND_TASKS
-                ? null
-                : MEMBERS.where(group).first(keys);
+        var member = MEMBERS.where(group).first(keys);
         for (int i = 0; member != null && i < offsets.size(); i++) {
             var key = new QueueOfGroup(group, new QueueKey(topic, firstQueue + i));
             SEEKS.put(keys, key, new Seek(offsets.get(i)), member.lease());

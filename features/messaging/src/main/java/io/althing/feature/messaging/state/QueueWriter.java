@@ -60,9 +60,7 @@ final class QueueWriter {
     long append(Topic topic, int queue, List<Message> messages) {
         var end = reader.end(topic.name(), queue);
         long millis = keys.calendarMillis();
-        int sizeBytes = messages.stream()
-                .mapToInt(each -> each.sizeBytes(keys.featureLevel()))
-                .sum();
+        int sizeBytes = messages.stream().mapToInt(Message::sizeBytes).sum();
         long next = end.nextOffset() + messages.size();
         BATCHES.put(
                 keys,

@@ -12,11 +12,11 @@ final class TakenMessages {
     private final List<Delivery.Received> messages = new ArrayList<>();
     private final int countMax;
     private final int bytesMax;
-    private final int featureLevel;
+
     private long bytes;
 
-    TakenMessages(int countMax, int bytesMax, int featureLevel) {
-        this.featureLevel = featureLevel;
+    TakenMessages(int countMax, int bytesMax) {
+
         this.countMax = countMax;
         this.bytesMax = bytesMax;
     }
@@ -35,13 +35,13 @@ final class TakenMessages {
 
     /// A consumer gets one message even if it is larger than what it can take.
     boolean fits(StoredMessage message) {
-        return countLeft() > 0 && (isEmpty() || message.message().sizeBytes(featureLevel) <= bytesMax - bytes);
+        return countLeft() > 0 && (isEmpty() || message.message().sizeBytes() <= bytesMax - bytes);
     }
 
     void add(Entry entry, StoredMessage message) {
         entries.add(entry);
         messages.add(new Delivery.Received(message, entry.attempt()));
-        bytes += message.message().sizeBytes(featureLevel);
+        bytes += message.message().sizeBytes();
     }
 
     List<Entry> entries() {

@@ -20,7 +20,6 @@ import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.store.auth.User;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 import java.util.Collections;
 import java.util.List;
@@ -77,9 +76,7 @@ final class TopicWriter {
             bytes += end.sizeBytes();
         }
         checkQuota(topic, "messages", count, messages.size(), topic.quotaMessages());
-        long more = messages.stream()
-                .mapToLong(each -> each.sizeBytes(keys.featureLevel()))
-                .sum();
+        long more = messages.stream().mapToLong(Message::sizeBytes).sum();
         checkQuota(topic, "bytes", bytes, more, topic.quotaBytes());
     }
 
@@ -100,11 +97,7 @@ final class TopicWriter {
 
     /// Charges the work to root, so that a user who is far above its limit can still free space.
     private void freeSpace(Runnable work) {
-        if (keys.featureLevel() < FeatureLevel.ISOLATED_USERS) {
-            work.run();
-        } else {
-            keys.runOnAccount(User.account(User.ROOT), work);
-        }
+        keys.runOnAccount(User.account(User.ROOT), work);
     }
 
     /// Returns whether it did not exist before.

@@ -11,8 +11,6 @@ import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.encoding.ValueCodec;
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +18,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,11 +25,6 @@ class MessagingBudgetTest {
     private static final Bytes LARGE = Bytes.wrap(new byte[Message.BODY_BYTES_MAX]);
 
     private final MessagingFixture fixture = MessagingFixture.of(TopicType.ANY);
-
-    @BeforeEach
-    void raiseLevel() {
-        fixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
-    }
 
     private static Message message(List<String> keys, Map<String, String> properties, Bytes body) {
         return new Message("", "", "", keys, new TreeMap<>(properties), body, Long.MAX_VALUE);
@@ -114,6 +106,6 @@ class MessagingBudgetTest {
                 new TreeMap<>(Map.of(text, text)),
                 LARGE,
                 Long.MIN_VALUE);
-        assertThat(message.sizeBytes(FeatureLevel.BOUNDED_WORK)).isGreaterThan(ValueCodec.sizeOf(message));
+        assertThat(message.sizeBytes()).isGreaterThan(ValueCodec.sizeOf(message));
     }
 }

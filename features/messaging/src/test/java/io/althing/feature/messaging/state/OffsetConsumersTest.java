@@ -14,7 +14,6 @@ import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import java.util.List;
 import java.util.TreeMap;
@@ -31,7 +30,6 @@ class OffsetConsumersTest {
 
     @BeforeEach
     void createTopic() {
-        fixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.STACKS_AND_TASKS));
         fixture.done(new MessagingOperation.SaveTopic(Topic.of(TOPIC, TopicType.ORDERED, 2), true));
     }
 

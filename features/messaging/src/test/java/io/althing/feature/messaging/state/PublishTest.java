@@ -17,9 +17,7 @@ import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
-import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.List;
@@ -220,7 +218,6 @@ final class PublishTest {
     void aDelayedMessageCountsForItsSenderWhenItIsDue() {
         var cluster = MessagingFixture.of(TopicType.ANY);
         var users = List.of("ann", "bob");
-        cluster.apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
         cluster.apply(new AuthChange.AddRole("team"));
         cluster.apply(new AuthChange.GrantPermission(
                 "team", new RangePermission(RangePermission.Access.WRITE, KeyRange.prefix(Bytes.utf8("topic/")))));

@@ -12,9 +12,7 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.AuthChange;
-import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -30,7 +28,6 @@ final class UserLimitTest {
     void addUser() {
         messaging.publish("x".repeat(500_000));
         List.of(
-                        new Command.RaiseFeatureLevel(FeatureLevel.ISOLATED_USERS),
                         new AuthChange.AddRole("eve"),
                         new AuthChange.GrantPermission(
                                 "eve",

@@ -5,9 +5,7 @@ import io.althing.feature.redis.state.command.RedisCommands;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisRights;
-import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
@@ -16,7 +14,6 @@ public sealed interface RedisOperation {
     /// One command, or the commands of one transaction.
     ///
     /// @param watched nothing is executed if one of these keys has changed
-    @Since(FeatureLevel.KUBERNETES_AND_REDIS)
     record Execute(int database, List<RedisWords> commands, List<Watched> watched, RedisRights rights)
             implements RedisOperation, Validated {
         public static Execute of(int database, RedisWords command, RedisRights rights) {
@@ -46,6 +43,5 @@ public sealed interface RedisOperation {
     record Watched(int database, Bytes name, long revision) {}
 
     /// Removes some of the keys that have expired.
-    @Since(FeatureLevel.KUBERNETES_AND_REDIS)
     record RemoveExpired() implements RedisOperation {}
 }

@@ -11,7 +11,6 @@ import io.althing.simulation.Workload;
 import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.workload.RequestRecorder;
-import io.althing.store.cluster.FeatureLevel;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -68,10 +67,6 @@ final class RedisWorkload implements Workload {
         recorder.after(client, random.nextLong(THINK_NANOS), () -> {
             if (!recorder.isClosed()) {
                 recorder.anyMember(random)
-                        // Below that level a member refuses by its own state, which may be older than what clients
-                        // know.
-                        .filter(member -> member.member().store().membership().featureLevel()
-                                >= FeatureLevel.KUBERNETES_AND_REDIS)
                         .ifPresentOrElse(member -> act(client, random, member), () -> next(client, random));
             }
         });

@@ -8,8 +8,6 @@ import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.Store;
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.engine.MemoryDirectory;
@@ -26,10 +24,6 @@ class RedisLimitsTest {
     private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(RedisModule.MACHINE));
     private long index;
     private RedisRights rights = RedisRights.ALL;
-
-    RedisLimitsTest() {
-        store.apply(1, ++index, 1_000, List.of(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST)));
-    }
 
     /// Returns the response to a transaction that repeats one command, or why it has none.
     private Object repeat(int count, String... words) {

@@ -10,7 +10,6 @@ import static io.althing.feature.registry.state.RegistryTables.OVERRIDES;
 
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.InstanceId;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.AsciiCase;
 import io.althing.store.module.KeyspaceView;
@@ -115,8 +114,7 @@ final class RegistryNames {
 
     /// An agent reports with its own token, which need not allow it to change any service.
     private void addReporter(CheckId id) {
-        boolean asksForAgent = keys.featureLevel() >= FeatureLevel.BOUNDED_WORK && !instances.containsKey(id);
-        var stored = asksForAgent ? RegistryTables.findCheck(id, keys) : null;
+        var stored = instances.containsKey(id) ? null : RegistryTables.findCheck(id, keys);
         if (stored != null && stored.value().isRunByAgent()) {
             addNode(stored.value().check().definition().agent());
         } else {

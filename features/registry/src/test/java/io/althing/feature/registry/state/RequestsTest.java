@@ -20,8 +20,6 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.feature.registry.state.model.TaggedAddress;
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.Command;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -206,7 +204,7 @@ class RequestsTest {
     }
 
     @Test
-    void fromLevelTwoTheNodeOfAnAgentReportsTheChecksThatItRuns() {
+    void theNodeOfAnAgentReportsTheChecksThatItRuns() {
         var ttl = new CheckId("n1", "ttl");
         var ofMembers = new CheckId("n1", "of-members");
         registry.done(
@@ -215,9 +213,6 @@ class RequestsTest {
                 put(CHECK, "web-1", Health.CRITICAL, atAgent(CheckKind.HTTP)),
                 put(ttl, "web-1", Health.CRITICAL, atAgent(CheckKind.TTL)),
                 put(ofMembers, "web-1", Health.CRITICAL, definition(CheckKind.HTTP, Duration.ZERO)));
-        assertThat(names(report(CHECK, Health.PASSING))).containsExactly("service/web");
-
-        registry.apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
 
         assertThat(names(report(CHECK, Health.PASSING))).containsExactly("node/n1");
         assertThat(names(report(ttl, Health.PASSING))).containsExactly("service/web");

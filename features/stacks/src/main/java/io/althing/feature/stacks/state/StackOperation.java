@@ -1,15 +1,12 @@
 package io.althing.feature.stacks.state;
 
-import io.althing.platform.encoding.Since;
 import io.althing.platform.encoding.Validated;
-import io.althing.store.cluster.FeatureLevel;
 
 /// What changes stacks.
 public sealed interface StackOperation {
     /// A change of one stack.
     ///
     /// @param user the member takes it from the login; empty for none
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record Request(String name, String user, StackChange change) implements StackOperation, Validated {
         @Override
         public void validate() {
@@ -18,6 +15,5 @@ public sealed interface StackOperation {
     }
 
     /// Removes waiting clients that have given up, and chunks that no version has.
-    @Since(FeatureLevel.STACKS_AND_TASKS)
     record RemoveDue() implements StackOperation {}
 }

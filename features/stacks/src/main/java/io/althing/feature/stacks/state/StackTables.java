@@ -3,7 +3,6 @@ package io.althing.feature.stacks.state;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import java.util.Comparator;
@@ -232,7 +231,7 @@ public final class StackTables {
     private StackTables() {}
 
     private static <K, V> Table<K, V> table(int number, String name, Class<K> key, Class<V> value) {
-        return Table.of(number, name, key, value).since(FeatureLevel.STACKS_AND_TASKS);
+        return Table.of(number, name, key, value);
     }
 
     /// Returns the number of the newest row in a history; 0 if there is none.

@@ -12,7 +12,6 @@ import io.althing.feature.stacks.state.StackTables.Sealed;
 import io.althing.platform.read.OwnState;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.workload.RequestRecorder;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
@@ -177,10 +176,7 @@ final class StackClient {
     private void atMember(Consumer<SimMember> action) {
         recorder.after(client, random.nextLong(random.nextInt(25) == 0 ? STALL_NANOS : THINK_NANOS), () -> {
             if (!recorder.isClosed()) {
-                recorder.anyMember(random)
-                        .filter(member ->
-                                member.member().store().membership().featureLevel() >= FeatureLevel.STACKS_AND_TASKS)
-                        .ifPresentOrElse(action, () -> atMember(action));
+                recorder.anyMember(random).ifPresentOrElse(action, () -> atMember(action));
             }
         });
     }

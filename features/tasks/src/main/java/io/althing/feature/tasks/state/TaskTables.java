@@ -1,7 +1,6 @@
 package io.althing.feature.tasks.state;
 
 import static io.althing.feature.tasks.state.TaskLimits.require;
-import static io.althing.store.cluster.FeatureLevel.STACKS_AND_TASKS;
 
 import io.althing.platform.encoding.Validated;
 import io.althing.platform.state.Empty;
@@ -187,7 +186,7 @@ public final class TaskTables {
     private TaskTables() {}
 
     private static <K, V> Table<K, V> table(int number, String name, Class<K> key, Class<V> value) {
-        return Table.of(number, name, key, value).since(STACKS_AND_TASKS);
+        return Table.of(number, name, key, value);
     }
 
     private static List<Name> names(boolean isGroup, String namespace, String name, long endedRevision) {

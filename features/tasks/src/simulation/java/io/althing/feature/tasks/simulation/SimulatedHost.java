@@ -10,7 +10,6 @@ import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.simulation.workload.RequestRecorder;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
@@ -76,10 +75,8 @@ final class SimulatedHost {
                 if (recorder.nowNanos() < life.safeUntilNanos) {
                     life.hosted.forEach((actor, token) -> check.acknowledged(actor, token, recorder.nowNanos()));
                 }
-                recorder.anyMember(random)
-                        .filter(member ->
-                                member.member().store().membership().featureLevel() >= FeatureLevel.STACKS_AND_TASKS)
-                        .ifPresent(this::step);
+                recorder.anyMember(random).ifPresent(this::step);
+
                 next();
             }
         });

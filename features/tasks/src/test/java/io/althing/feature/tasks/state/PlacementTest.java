@@ -8,7 +8,6 @@ import io.althing.feature.tasks.state.TaskTables.ActorSpec;
 import io.althing.feature.tasks.state.TaskTables.Phase;
 import io.althing.feature.tasks.state.TaskTables.Strategy;
 import io.althing.store.Store;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
@@ -32,7 +31,6 @@ class PlacementTest {
     private long timeMillis = 1_000;
 
     PlacementTest() {
-        apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
         open(1);
         run(new TaskOperation.StartJob(1, new TaskTables.Program("", List.of(), new TreeMap<>())));
         node(2);

@@ -6,7 +6,6 @@ import io.althing.feature.transactions.state.model.BranchTimes;
 import io.althing.feature.transactions.state.model.TryState;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// What has happened to a branch, while it is changed. What the application gave is apart, in a
 /// [BranchSpec] that is written once.
@@ -50,8 +49,6 @@ final class BranchEntry {
 
     String answer;
 
-    /// Null if the branch was added before feature level 3.
-    @Nullable
     BranchTimes times;
 
     /// Whether the transaction counts this branch as stuck.
@@ -74,7 +71,7 @@ final class BranchEntry {
         this.times = row.times();
     }
 
-    static BranchEntry of(int number, BranchSpec spec, List<Integer> before, Stage stage, @Nullable BranchTimes times) {
+    static BranchEntry of(int number, BranchSpec spec, List<Integer> before, Stage stage, BranchTimes times) {
         var forward = spec.forward();
         var backward = spec.backward();
         return new BranchEntry(
@@ -105,14 +102,12 @@ final class BranchEntry {
 
     /// Counts this branch in its transaction if it is stuck now, and returns what is to be stored.
     StoredBranch row(TransactionEntry transaction, long nowMillis) {
-        if (times != null) {
-            boolean isDue = dueMillis != 0;
-            times = times.at(
-                    nowMillis,
-                    stage == Stage.IDLE && tried != TryState.UNKNOWN,
-                    isDue && stage == Stage.FORWARD,
-                    isDue && stage == Stage.BACKWARD);
-        }
+        boolean isDue = dueMillis != 0;
+        times = times.at(
+                nowMillis,
+                stage == Stage.IDLE && tried != TryState.UNKNOWN,
+                isDue && stage == Stage.FORWARD,
+                isDue && stage == Stage.BACKWARD);
         transaction.stuck += Boolean.compare(isStuck(transaction), isStuck);
         isStuck = isStuck(transaction);
         return new StoredBranch(

@@ -3,10 +3,7 @@ package io.althing.feature.transactions.state;
 import io.althing.feature.transactions.state.model.BranchState;
 import io.althing.feature.transactions.state.model.BranchTimes;
 import io.althing.feature.transactions.state.model.TryState;
-import io.althing.platform.encoding.Since;
-import io.althing.store.cluster.FeatureLevel;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The row of a branch. [BranchEntry] describes the fields.
 record StoredBranch(
@@ -22,4 +19,4 @@ record StoredBranch(
         long dueMillis,
         boolean isStuck,
         String answer,
-        @Since(FeatureLevel.ISOLATED_USERS) @Nullable BranchTimes times) {}
+        BranchTimes times) {}

@@ -27,7 +27,6 @@ import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.platform.state.Row;
 import io.althing.platform.state.Slice;
 import io.althing.platform.state.Timer;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
@@ -69,15 +68,13 @@ public final class TransactionReader {
     }
 
     /// Returns the keys whose permissions are needed to take row locks, or to ask for them: one for each
-    /// resource. There are none before feature level 3.
+    /// resource.
     public List<Bytes> resourceKeys(List<String> locks) {
-        return keys.featureLevel() < FeatureLevel.ISOLATED_USERS
-                ? List.of()
-                : locks.stream()
-                        .map(BranchSpec::resourceOf)
-                        .distinct()
-                        .map(resource -> Bytes.utf8("transaction-resource/" + resource))
-                        .toList();
+        return locks.stream()
+                .map(BranchSpec::resourceOf)
+                .distinct()
+                .map(resource -> Bytes.utf8("transaction-resource/" + resource))
+                .toList();
     }
 
     public @Nullable Transaction find(String transaction) {

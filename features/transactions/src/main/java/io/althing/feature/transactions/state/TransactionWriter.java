@@ -14,7 +14,6 @@ import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.feature.transactions.state.model.TryState;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
@@ -72,9 +71,7 @@ final class TransactionWriter {
 
     /// What participants answer counts for the user of the transaction.
     private long accountOf(String transaction) {
-        return keys.featureLevel() < FeatureLevel.ISOLATED_USERS
-                ? 0
-                : keys.accountOf(TransactionTables.TRANSACTIONS.bytesOf(transaction));
+        return keys.accountOf(TransactionTables.TRANSACTIONS.bytesOf(transaction));
     }
 
     private TransactionEntry undecided(String id) {
@@ -150,8 +147,7 @@ final class TransactionWriter {
             }
             return false;
         }
-        boolean mayHaveMore = transaction.stored().kind() == TransactionKind.AT
-                && keys.featureLevel() >= FeatureLevel.STACKS_AND_TASKS;
+        boolean mayHaveMore = transaction.stored().kind() == TransactionKind.AT;
         if (transaction.branches
                 >= (mayHaveMore ? TransactionsModule.AT_BRANCHES_MAX : TransactionsModule.BRANCHES_MAX)) {
             throw TransactionRefusal.TOO_MANY.of(transaction.id());
@@ -166,7 +162,7 @@ final class TransactionWriter {
         spec.locks().forEach(lock -> LOCKS.put(keys, lock, transaction.id()));
         var numbers = before.stream().map(each -> each.number).toList();
         var stage = isReported && transaction.hasTries() ? Stage.TRYING : Stage.IDLE;
-        var times = keys.featureLevel() >= FeatureLevel.ISOLATED_USERS ? BranchTimes.added(log.calendarMillis()) : null;
+        var times = BranchTimes.added(log.calendarMillis());
         log.save(transaction, BranchEntry.of(number, spec, numbers, stage, times));
         SPECS.put(keys, transaction.branchId(number), spec);
         NUMBERS.put(keys, new CallKey(transaction.id(), spec.name()), number);

@@ -26,7 +26,7 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
     @Limit(of = "branches of a transaction")
     public static final int BRANCHES_MAX = 1_000;
 
-    /// From feature level 5 on. Seata's clients add a branch for each local transaction.
+    /// Seata's clients add a branch for each local transaction.
     @Limit(of = "branches of a transaction of the kind AT, as all of Seata are")
     public static final int AT_BRANCHES_MAX = 10_000;
 

@@ -9,16 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.transactions.state.model.BranchTimes;
 import io.althing.feature.transactions.state.model.TransactionKind;
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.Command;
 import org.junit.jupiter.api.Test;
 
 class BranchTimesTest {
     private final TransactionFixture log = new TransactionFixture();
-
-    private void raiseLevel() {
-        log.apply(new Command.RaiseFeatureLevel(FeatureLevel.ISOLATED_USERS));
-    }
 
     /// Reports the outcome of a branch's call 200 ms later, and returns that time.
     private long answer(String branch, boolean isRefused, boolean isFailed) {
@@ -29,7 +23,6 @@ class BranchTimesTest {
 
     @Test
     void aStepLastsThroughItsRepetitionsAndCompensationsFollowEachOther() {
-        raiseLevel();
         long began = log.nowMillis;
         log.done(saga("t", spec("a"), spec("b", "a"), spec("c", "b")));
         answer("a", false, true);
@@ -46,7 +39,6 @@ class BranchTimesTest {
 
     @Test
     void aTryLastsUntilItsFirstReport() {
-        raiseLevel();
         long added = log.nowMillis;
         log.done(begin("t", TransactionKind.TCC, spec("a")));
         log.nowMillis += 30;
@@ -57,14 +49,5 @@ class BranchTimesTest {
 
         assertThat(log.branch("t", "a").times())
                 .isEqualTo(new BranchTimes(added, added + 30, added + 50, confirmed, 0, 0));
-    }
-
-    @Test
-    void aBranchFromBeforeTheLevelGetsNoTimes() {
-        log.done(saga("t", spec("a")));
-        raiseLevel();
-        log.run();
-
-        assertThat(log.branch("t", "a").times()).isNull();
     }
 }

@@ -9,8 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,14 +44,9 @@ class RowLocksTest {
     }
 
     @Test
-    void moreThanAThousandBranchesNeedTheirFeatureLevelAndAreUndoneInOrder() {
+    void moreThanAThousandBranchesAreUndoneInOrder() {
         log.checkEvery = 1_000;
-        for (int i = 0; i < TransactionsModule.BRANCHES_MAX; i++) {
-            log.done(change("one", "" + i, "row " + i));
-        }
-        assertThat(log.refusal(change("one", "1000"))).isEqualTo(TransactionRefusal.TOO_MANY);
-        log.apply(new Command.RaiseFeatureLevel(FeatureLevel.STACKS_AND_TASKS));
-        for (int i = 1_000; i < 1_500; i++) {
+        for (int i = 0; i < 1_500; i++) {
             log.done(change("one", "" + i, "row " + i));
         }
         assertThat(log.reader().branches("one")).hasSize(1_500);

@@ -7,7 +7,6 @@ import io.althing.feature.zookeeper.state.Znode;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Authorizer;
 import java.util.List;
 
@@ -22,7 +21,7 @@ record TreeAccess(Authorizer authorizer, Caller caller, List<Identity> identitie
             return new TreeAccess(authorizer, caller, SUPER);
         }
         String user = caller.user();
-        if (user == null || store.membership().featureLevel() < FeatureLevel.BOUNDED_WORK) {
+        if (user == null) {
             return new TreeAccess(authorizer, caller, List.of());
         }
         return new TreeAccess(authorizer, caller, List.of(AclCheck.ofUser(user), new Identity("sasl", user)));

@@ -1,7 +1,6 @@
 package io.althing.feature.zookeeper.state;
 
 import io.althing.feature.zookeeper.state.TreeTables.NodeKey;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 import java.util.List;
@@ -67,7 +66,7 @@ final class Quotas {
     /// Runs changes that check no quota, and writes the usage of each subtree once for all of them.
     void addTogether(Runnable changes) {
         var bySubtree = new TreeMap<String, Usage>();
-        collected = keys.featureLevel() >= FeatureLevel.BOUNDED_WORK ? bySubtree : null;
+        collected = bySubtree;
         changes.run();
         collected = null;
         bySubtree.forEach(this::record);

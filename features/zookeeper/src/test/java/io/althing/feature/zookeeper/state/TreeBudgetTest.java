@@ -2,8 +2,6 @@ package io.althing.feature.zookeeper.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.althing.store.cluster.FeatureLevel;
-import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.WorkBudget;
@@ -11,17 +9,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class TreeBudgetTest {
     private final TreeFixture fixture = new TreeFixture();
     private final SessionAttachment session = fixture.open();
-
-    @BeforeEach
-    void raiseLevel() {
-        fixture.apply(new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
-    }
 
     private CommandResult multi(List<? extends TreeOperation> operations) {
         var result = fixture.apply(

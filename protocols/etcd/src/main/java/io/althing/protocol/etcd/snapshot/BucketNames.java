@@ -35,7 +35,7 @@ final class BucketNames {
     static final byte[] FORMAT = {0, 0};
 
     /// The format of the keys and values of state machine modules.
-    static final long MODULE_FORMAT = 2;
+    static final long MODULE_FORMAT = 3;
 
     // In `auth`.
     static final byte[] AUTH_ENABLED = name("authEnabled");

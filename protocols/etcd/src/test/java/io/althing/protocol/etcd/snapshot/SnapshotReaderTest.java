@@ -17,7 +17,6 @@ import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
@@ -115,12 +114,11 @@ class SnapshotReaderTest {
     @Test
     void limitsAndStoredBytesOfUsersAreRestored() throws IOException {
         try (Store original = store()) {
-            apply(original, new Command.RaiseFeatureLevel(FeatureLevel.BOUNDED_WORK));
             apply(original, new Command.ClearAlarm(new MemberAlarm(7, MemberAlarm.Kind.NO_SPACE)));
             for (Command each : List.of(
                     new AuthChange.GrantRole("certificate", "r"),
                     new AuthChange.LimitRole("r", UserLimits.of(UserLimit.WATCHES, 7)),
-                    new AuthChange.LimitUser("certificate", UserLimits.of(UserLimit.STORED_BYTES, 99)))) {
+                    new AuthChange.LimitUser("certificate", UserLimits.of(UserLimit.STORED_BYTES, 999)))) {
                 apply(original, new Command.Authenticated("root", each));
             }
             apply(original, new Command.Authenticated("certificate", put("mine", "123", 0)));
@@ -128,9 +126,9 @@ class SnapshotReaderTest {
 
             try (Store copy = read(write(original))) {
                 assertThat(copy.auth().permissions("certificate").limits().values())
-                        .isEqualTo(Map.of(UserLimit.WATCHES, 7L, UserLimit.STORED_BYTES, 99L));
+                        .isEqualTo(Map.of(UserLimit.WATCHES, 7L, UserLimit.STORED_BYTES, 999L));
                 assertThat(copy.account(User.account("certificate")).storedBytes)
-                        .isEqualTo(7);
+                        .isEqualTo(7 + 96);
             }
         }
     }
@@ -377,12 +375,12 @@ class SnapshotReaderTest {
         assertThatThrownBy(() -> read(handMade(at, new byte[] {-1}, null))).isInstanceOf(SnapshotException.class);
     }
 
-    /// Writes a file as an earlier build did: its extra buckets begin with the revision, under the key 0.
-    private Path earlier(String extraBucket) throws IOException {
-        Path file = root.resolve(extraBucket);
+    /// Writes a file as an earlier build did, with the number 2 under the first key of its extra bucket.
+    private Path earlier(String extraBucket, byte[] firstKey) throws IOException {
+        Path file = root.resolve(extraBucket + firstKey.length);
         try (var out = BoltWriter.create(file, 4096)) {
             out.bucket(BucketNames.name(extraBucket));
-            out.put(new byte[] {0}, BucketNames.number(2));
+            out.put(firstKey, BucketNames.number(2));
             for (String bucket : List.of("auth", "authRoles", "authUsers", "key", "lease", "meta")) {
                 out.bucket(BucketNames.name(bucket));
             }
@@ -392,11 +390,16 @@ class SnapshotReaderTest {
     }
 
     @Test
-    void dataOfFeaturesFromAnEarlierBuildIsRefused() {
-        for (String bucket : List.of("althing_procedures", "althing_module_002", "althing_module_255")) {
-            assertThatThrownBy(() -> read(earlier(bucket)))
+    void dataOfFeaturesFromAnEarlierBuildIsRefusedAndStaysAsItIs() throws IOException {
+        for (Path file : List.of(
+                earlier("althing_procedures", new byte[] {0}),
+                earlier("althing_module_255", new byte[] {0}),
+                earlier("althing_module_002", BucketNames.FORMAT))) {
+            byte[] before = Files.readAllBytes(file);
+            assertThatThrownBy(() -> read(file))
                     .isInstanceOf(SnapshotException.class)
                     .hasMessageContainingAll("written by another build", "restore it with that build");
+            assertThat(file).hasBinaryContent(before);
         }
     }
 }

@@ -9,7 +9,6 @@ import io.althing.protocol.zookeeper.wire.Records;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
 import io.althing.store.auth.User;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import io.netty.channel.Channel;
 import java.nio.charset.StandardCharsets;
@@ -113,7 +112,7 @@ final class LoginRequests {
         connection.<PasswordCheck>submit(
                 then -> environment.authentication().checkPassword(user, client.address(), password, then), check -> {
                     if (check == PasswordCheck.CORRECT) {
-                        reply.accept(loggedIn(user, identity));
+                        reply.accept(loggedIn(user));
                     } else if (!acceptsAnyDigest()) {
                         reply.accept(FAILED);
                     } else if (check == PasswordCheck.WRONG) {
@@ -128,11 +127,9 @@ final class LoginRequests {
                 });
     }
 
-    private Response loggedIn(String user, Identity identity) {
+    private Response loggedIn(String user) {
         credentials.logIn(user);
-        // Members without this level compare hashes only.
-        boolean isKnown = environment.member().store().membership().featureLevel() >= FeatureLevel.BOUNDED_WORK;
-        return credentials.add(isKnown ? AclCheck.ofUser(user) : identity) ? Response.EMPTY : FAILED;
+        return credentials.add(AclCheck.ofUser(user)) ? Response.EMPTY : FAILED;
     }
 
     /// As in ACLs: the hash of the user and the password.

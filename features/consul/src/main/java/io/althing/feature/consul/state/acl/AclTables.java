@@ -1,7 +1,5 @@
 package io.althing.feature.consul.state.acl;
 
-import static io.althing.store.cluster.FeatureLevel.STACKS_AND_TASKS;
-
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Table;
 import io.althing.store.data.Bytes;
@@ -24,35 +22,26 @@ public final class AclTables {
         BOOTSTRAPPED
     }
 
-    static final Table<Named, Empty> POLICY_NAMES =
-            Table.ofKeys(9, "acl_policy_names", Named.class).since(STACKS_AND_TASKS);
+    static final Table<Named, Empty> POLICY_NAMES = Table.ofKeys(9, "acl_policy_names", Named.class);
     static final Table<UUID, AclPolicy> POLICIES = Table.of(10, "acl_policies", UUID.class, AclPolicy.class)
-            .since(STACKS_AND_TASKS)
             .indexedBy(POLICY_NAMES, (id, policy) -> List.of(new Named(AsciiCase.lower(policy.name()), id)));
 
-    static final Table<Named, Empty> ROLE_NAMES =
-            Table.ofKeys(11, "acl_role_names", Named.class).since(STACKS_AND_TASKS);
+    static final Table<Named, Empty> ROLE_NAMES = Table.ofKeys(11, "acl_role_names", Named.class);
     static final Table<UUID, AclRole> ROLES = Table.of(12, "acl_roles", UUID.class, AclRole.class)
-            .since(STACKS_AND_TASKS)
             .indexedBy(ROLE_NAMES, (id, role) -> List.of(new Named(AsciiCase.lower(role.name()), id)));
 
-    static final Table<Secret, Empty> SECRETS =
-            Table.ofKeys(13, "acl_secrets", Secret.class).since(STACKS_AND_TASKS);
-    static final Table<Holder, Empty> HOLDERS =
-            Table.ofKeys(14, "acl_holders", Holder.class).since(STACKS_AND_TASKS);
+    static final Table<Secret, Empty> SECRETS = Table.ofKeys(13, "acl_secrets", Secret.class);
+    static final Table<Holder, Empty> HOLDERS = Table.ofKeys(14, "acl_holders", Holder.class);
 
     /// A token that expires is attached to a lease.
     static final Table<UUID, AclToken> TOKENS = Table.of(15, "acl_tokens", UUID.class, AclToken.class)
-            .since(STACKS_AND_TASKS)
             .indexedBy(SECRETS, (id, token) -> List.of(new Secret(token.secretHash(), id, token.expiresMillis())))
             .indexedBy(HOLDERS, (id, token) -> List.of(new Holder(token.links().roleName(), id)));
 
     /// The links that tokens have, by the name of the cluster's role for them.
-    static final Table<String, AclLinks> GRANTS =
-            Table.of(16, "acl_grants", String.class, AclLinks.class).since(STACKS_AND_TASKS);
+    static final Table<String, AclLinks> GRANTS = Table.of(16, "acl_grants", String.class, AclLinks.class);
 
-    static final Table<Mark, Empty> MARKS =
-            Table.ofKeys(17, "acl_marks", Mark.class).since(STACKS_AND_TASKS);
+    static final Table<Mark, Empty> MARKS = Table.ofKeys(17, "acl_marks", Mark.class);
 
     public static final List<Table<?, ?>> ALL = List.of(POLICIES, ROLES, TOKENS, GRANTS, MARKS);
 

@@ -14,7 +14,6 @@ import io.althing.platform.state.Table;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserRole;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
@@ -65,9 +64,7 @@ public final class AclWriter {
 
     /// Deletes the token that expires with a lease, if there is one.
     public static void leaseEnded(long lease, Workspace keys) {
-        if (keys.featureLevel() >= FeatureLevel.STACKS_AND_TASKS) {
-            TOKENS.attachedTo(keys, lease).forEach(id -> change(keys, writer -> writer.remove(id)));
-        }
+        TOKENS.attachedTo(keys, lease).forEach(id -> change(keys, writer -> writer.remove(id)));
     }
 
     public void putPolicy(AclPolicy policy, boolean isNew) {

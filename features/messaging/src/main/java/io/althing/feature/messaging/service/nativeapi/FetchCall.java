@@ -9,7 +9,6 @@ import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Limit;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -82,7 +81,7 @@ final class FetchCall {
     private void keep(Found found) {
         latest = found.messages();
         long bytes = found.messages().stream()
-                .mapToLong(each -> MESSAGE_BYTES + each.message().sizeBytes(FeatureLevel.BOUNDED_WORK))
+                .mapToLong(each -> MESSAGE_BYTES + each.message().sizeBytes())
                 .sum();
         memory.hold(bytes - latestBytes.getAndSet(bytes));
     }

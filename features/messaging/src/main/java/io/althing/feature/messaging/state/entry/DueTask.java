@@ -5,8 +5,6 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.TIMERS;
 import io.althing.feature.messaging.state.entry.MessagingTables.ConsumerKey;
 import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
 import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
-import io.althing.platform.encoding.Since;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.module.Workspace;
 
 /// What the state machine does when a timer is due.
@@ -21,7 +19,6 @@ public sealed interface DueTask {
     record ServeTopic(String topic) implements DueTask {}
 
     /// The groups of a topic that follow this one were not served yet.
-    @Since(FeatureLevel.BOUNDED_WORK)
     record ServeLaterGroups(String topic, String group) implements DueTask {}
 
     /// A queue has messages that are too old.

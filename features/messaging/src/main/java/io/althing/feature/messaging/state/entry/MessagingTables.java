@@ -9,7 +9,6 @@ import io.althing.platform.encoding.Lazy;
 import io.althing.platform.state.Empty;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
-import io.althing.store.cluster.FeatureLevel;
 import java.util.List;
 
 /// All that the state machine stores.
@@ -120,15 +119,14 @@ public final class MessagingTables {
 
     /// Consumers that read by offset, each attached to the lease of its connection.
     public static final Table<MemberKey, GroupMember> MEMBERS =
-            Table.of(18, "members", MemberKey.class, GroupMember.class).since(FeatureLevel.STACKS_AND_TASKS);
+            Table.of(18, "members", MemberKey.class, GroupMember.class);
 
     /// The consumer that alone may read a queue. A row is attached to a lease that ends the lock.
     public static final Table<QueueOfGroup, String> QUEUE_LOCKS =
-            Table.of(19, "queue locks", QueueOfGroup.class, String.class).since(FeatureLevel.STACKS_AND_TASKS);
+            Table.of(19, "queue locks", QueueOfGroup.class, String.class);
 
     /// Where an operator has moved a group that has members. A row is attached to the lease of one of them.
-    public static final Table<QueueOfGroup, Seek> SEEKS =
-            Table.of(20, "seeks", QueueOfGroup.class, Seek.class).since(FeatureLevel.STACKS_AND_TASKS);
+    public static final Table<QueueOfGroup, Seek> SEEKS = Table.of(20, "seeks", QueueOfGroup.class, Seek.class);
 
     public static final List<Table<?, ?>> ALL = List.of(
             TOPICS,

@@ -1,7 +1,6 @@
 package io.althing.feature.messaging.state.model;
 
 import io.althing.platform.encoding.Validated;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.nio.charset.StandardCharsets;
@@ -126,17 +125,9 @@ public record Message(
         return new Message(id, other, tag, keys, properties, body, bornMillis);
     }
 
-    /// Returns an estimate of the size, which counts characters of keys and properties.
+    /// Returns the size that counts for quotas and retention. It is at least the number of bytes in
+    /// which the message is stored.
     public int sizeBytes() {
-        return body.length() + propertiesLength() + 64;
-    }
-
-    /// Returns the size that counts for quotas and retention. From feature level 2 on, it is at least the
-    /// number of bytes in which the message is stored.
-    public int sizeBytes(int featureLevel) {
-        if (featureLevel < FeatureLevel.BOUNDED_WORK) {
-            return sizeBytes();
-        }
         int stored = OVERHEAD_BYTES + body.length() + storedBytes(id) + storedBytes(orderKey) + storedBytes(tag);
         for (String key : keys) {
             stored += storedBytes(key);
@@ -144,7 +135,7 @@ public record Message(
         for (Map.Entry<String, String> each : properties.entrySet()) {
             stored += storedBytes(each.getKey()) + storedBytes(each.getValue());
         }
-        return Math.max(stored, sizeBytes());
+        return Math.max(stored, body.length() + propertiesLength() + 64);
     }
 
     private static int storedBytes(String text) {

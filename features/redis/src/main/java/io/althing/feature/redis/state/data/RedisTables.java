@@ -4,13 +4,11 @@ import io.althing.platform.state.Empty;
 import io.althing.platform.state.Slice;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
-import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
 /// All that the state machine `redis` stores.
 public final class RedisTables {
-    private static final int LEVEL = FeatureLevel.KUBERNETES_AND_REDIS;
 
     /// Commands never see an expired key, so its removal can wait for others that expire at about
     /// that time.
@@ -49,44 +47,34 @@ public final class RedisTables {
 
     public record ScriptAge(long revision, String sha) {}
 
-    public static final Table<Expiry, Empty> EXPIRIES =
-            Table.ofKeys(2, "expiries", Expiry.class).since(LEVEL);
+    public static final Table<Expiry, Empty> EXPIRIES = Table.ofKeys(2, "expiries", Expiry.class);
 
     /// Each change of a key puts its row, also a change of an element.
-    public static final Table<RedisKey, RedisValue> KEYS = Table.of(1, "keys", RedisKey.class, RedisValue.class)
-            .since(LEVEL)
-            .indexedBy(EXPIRIES, RedisTables::expiriesOf);
+    public static final Table<RedisKey, RedisValue> KEYS =
+            Table.of(1, "keys", RedisKey.class, RedisValue.class).indexedBy(EXPIRIES, RedisTables::expiriesOf);
 
-    public static final Table<Part, Content> FIELDS =
-            Table.of(3, "fields", Part.class, Content.class).since(LEVEL);
+    public static final Table<Part, Content> FIELDS = Table.of(3, "fields", Part.class, Content.class);
 
-    public static final Table<Position, Content> ITEMS =
-            Table.of(4, "items", Position.class, Content.class).since(LEVEL);
+    public static final Table<Position, Content> ITEMS = Table.of(4, "items", Position.class, Content.class);
 
-    public static final Table<Ranked, Empty> RANKS =
-            Table.ofKeys(6, "ranks", Ranked.class).since(LEVEL);
+    public static final Table<Ranked, Empty> RANKS = Table.ofKeys(6, "ranks", Ranked.class);
 
     public static final Table<Part, Score> SCORES = Table.of(5, "scores", Part.class, Score.class)
-            .since(LEVEL)
             .indexedBy(RANKS, (part, score) -> List.of(new Ranked(part.key, Ranked.orderOf(score.value), part.name)));
 
     /// A row for each group of keys, which is put when one of them is deleted. Its revision tells
     /// `EXEC` whether a watched key that does not exist may have existed in between.
-    public static final Table<Integer, Empty> REMOVALS =
-            Table.ofKeys(7, "removals", Integer.class).since(LEVEL);
+    public static final Table<Integer, Empty> REMOVALS = Table.ofKeys(7, "removals", Integer.class);
 
     /// The messages of the last operation that has published any, by their number in it. Members
     /// follow the changes of this table, so a message arrives with the other changes of its
     /// operation.
-    public static final Table<Integer, Published> MESSAGES =
-            Table.of(8, "messages", Integer.class, Published.class).since(LEVEL);
+    public static final Table<Integer, Published> MESSAGES = Table.of(8, "messages", Integer.class, Published.class);
 
-    public static final Table<ScriptAge, Empty> SCRIPT_AGES =
-            Table.ofKeys(10, "script-ages", ScriptAge.class).since(LEVEL);
+    public static final Table<ScriptAge, Empty> SCRIPT_AGES = Table.ofKeys(10, "script-ages", ScriptAge.class);
 
     /// By the SHA-1 of the source.
     public static final Table<String, Script> SCRIPTS = Table.of(9, "scripts", String.class, Script.class)
-            .since(LEVEL)
             .indexedBy(SCRIPT_AGES, (sha, script) -> List.of(new ScriptAge(script.revision, sha)));
 
     public static final List<Table<?, ?>> ALL = List.of(KEYS, FIELDS, ITEMS, SCORES, REMOVALS, MESSAGES, SCRIPTS);

@@ -17,7 +17,6 @@ import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
-import io.althing.store.cluster.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -68,7 +67,7 @@ final class TopicCaller implements ParticipantCaller {
     /// The message counts as stored bytes of the user who has begun the transaction.
     private long account(DueCall due) {
         StoreView store = context.member().store();
-        if (!store.auth().isEnabled() || store.membership().featureLevel() < FeatureLevel.ISOLATED_USERS) {
+        if (!store.auth().isEnabled()) {
             return 0;
         }
         return context.access(TransactionsModule.MACHINE).readNow(keys -> {

@@ -103,15 +103,13 @@ final class TransactionDescriptions {
                 .setStuck(branch.dueMillis() > 0 && branch.failures() >= retry.stuckAfter())
                 .setShortened(!withData);
         var times = branch.times();
-        if (times != null) {
-            description.setTimes(BranchTimes.newBuilder()
-                    .setAddedMillis(times.addedMillis())
-                    .setTriedMillis(times.triedMillis())
-                    .setForwardMillis(times.forwardMillis())
-                    .setForwardEndedMillis(times.forwardEndedMillis())
-                    .setBackwardMillis(times.backwardMillis())
-                    .setBackwardEndedMillis(times.backwardEndedMillis()));
-        }
+        description.setTimes(BranchTimes.newBuilder()
+                .setAddedMillis(times.addedMillis())
+                .setTriedMillis(times.triedMillis())
+                .setForwardMillis(times.forwardMillis())
+                .setForwardEndedMillis(times.forwardEndedMillis())
+                .setBackwardMillis(times.backwardMillis())
+                .setBackwardEndedMillis(times.backwardEndedMillis()));
         if (withData) {
             spec.setInput(ByteStrings.toByteString(source.input()));
             description.setResult(ByteStrings.toByteString(branch.result())).addAllLocks(shownLocks(branch));

@@ -1,7 +1,6 @@
 package io.althing.feature.transactions.state.model;
 
 import io.althing.store.data.Bytes;
-import org.jspecify.annotations.Nullable;
 
 /// A branch with what has happened to it.
 ///
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 /// @param failures how many calls of the current direction have failed in a row
 /// @param dueMillis when the next call is due, in milliseconds since 1970; 0 if there is none
 /// @param answer what the participant said last, for people; at most 1,024 characters
-/// @param times null if it was added before feature level 3
 public record Branch(
         String transaction,
         int number,
@@ -22,4 +20,4 @@ public record Branch(
         int failures,
         long dueMillis,
         String answer,
-        @Nullable BranchTimes times) {}
+        BranchTimes times) {}
