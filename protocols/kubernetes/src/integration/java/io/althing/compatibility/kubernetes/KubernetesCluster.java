@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// A cluster in this process that serves Kubernetes' API, with the clients for it. Tests use
 /// [#shared], each in a [#newNamespace].
 public final class KubernetesCluster implements AutoCloseable {
-    private static final AtomicInteger NAMESPACES = new AtomicInteger();
+    private static final AtomicInteger NAMESPACE_COUNT = new AtomicInteger();
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static @Nullable KubernetesCluster shared;
@@ -141,7 +141,7 @@ public final class KubernetesCluster implements AutoCloseable {
 
     /// Creates a namespace and returns its name.
     public String newNamespace() {
-        String name = "test-" + NAMESPACES.incrementAndGet();
+        String name = "test-" + NAMESPACE_COUNT.incrementAndGet();
         HttpResponse<String> response =
                 send(0, "POST", "/api/v1/namespaces", "{\"metadata\":{\"name\":\"" + name + "\"}}");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(201);

@@ -3,6 +3,8 @@ package io.althing.fuzz.ports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.althing.platform.ProtocolModule;
+import io.althing.platform.ProtocolModules;
 import io.althing.platform.settings.ListenUrl;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.server.config.ProtocolFlags;
@@ -75,7 +77,7 @@ final class FuzzedMember implements AutoCloseable {
                         "--zookeeper-four-letter-words=*",
                         "--rocketmq-create-topics",
                         "--listen-metrics-urls=http://127.0.0.1:" + metricsPort)
-                .withProtocols("all")
+                .withProtocols(protocols().toArray(String[]::new))
                 .withJvmOptions("-Xmx192m", "-Dio.netty.leakDetection.level=simple");
         add("client", cluster.clientPort(0), false);
         add("metrics", metricsPort, false);
@@ -125,11 +127,20 @@ final class FuzzedMember implements AutoCloseable {
         }
     }
 
+    /// The class path of tests also has a protocol from the server's tests, which the built program lacks.
+    private static List<String> protocols() {
+        return ProtocolModules.installed().stream()
+                .filter(module ->
+                        !module.isBuiltIn() && module.getClass().getName().startsWith("io.althing.protocol."))
+                .map(ProtocolModule::name)
+                .toList();
+    }
+
     /// Adds a port for each setting of a protocol that is a list of URLs.
     private void addProtocolPorts() {
         for (ProtocolFlags.Flag flag : ProtocolFlags.all()) {
             ProtocolSetting<?> setting = flag.setting();
-            if (!flag.module().isBuiltIn()
+            if (protocols().contains(flag.module().name())
                     && setting.parser().parse(setting.defaultValue()) instanceof List<?> urls
                     && !urls.isEmpty()
                     && urls.getFirst() instanceof ListenUrl url) {

@@ -7,6 +7,7 @@ import io.althing.feature.keys.state.KeysResponse.Ended;
 import io.althing.feature.keys.state.KeysResponse.LockState;
 import io.althing.platform.state.Refusal;
 import io.althing.store.Store;
+import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleResponse;
@@ -15,6 +16,7 @@ import io.althing.store.engine.MemoryDirectory;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Commits, locks and outcomes of transactions over ordinary keys, on a store in memory.
@@ -27,6 +29,11 @@ class KeysModuleTest {
     private final Store store = Store.open(new MemoryDirectory().open(), StateMachineModules.of(KeysModule.MACHINE));
     private long index;
     private long nowMillis = 1_000;
+
+    @BeforeEach
+    void enableAllFeatures() {
+        apply(new Command.RaiseFeatureLevel(FeatureLevel.NEWEST));
+    }
 
     @AfterEach
     void checkInvariants() {
