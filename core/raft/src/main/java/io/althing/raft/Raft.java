@@ -356,6 +356,17 @@ public final class Raft {
                 raftState.log.configurationIndex());
     }
 
+    /// Returns the last entry with a command; null if there is none, or if it is applied and no longer
+    /// in memory.
+    public @Nullable LogEntry lastCommand() {
+        for (long index = raftState.log.lastIndex(); raftState.log.isInWindow(index); index--) {
+            if (raftState.log.entry(index).kind() == EntryKind.COMMAND) {
+                return raftState.log.entry(index);
+            }
+        }
+        return null;
+    }
+
     /// The first entry that a peer may still need from this member; none if it does not lead.
     private long firstMissingIndex() {
         return raftState.role() instanceof LeaderState leaderState ? leaderState.firstMissingIndex() : Long.MAX_VALUE;

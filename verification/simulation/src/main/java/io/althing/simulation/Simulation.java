@@ -5,6 +5,7 @@ import io.althing.node.Member.MemberStatus;
 import io.althing.platform.feature.Features;
 import io.althing.raft.Raft;
 import io.althing.raft.membership.MemberId;
+import io.althing.simulation.check.DeadlineCheck;
 import io.althing.simulation.check.HistoryRecorder;
 import io.althing.simulation.check.LeaseCheck;
 import io.althing.simulation.check.LinearizabilityCheck;
@@ -68,6 +69,7 @@ public final class Simulation {
     private final QuorumCheck quorums = new QuorumCheck();
     private final ReplicaCheck replicas;
     private final TimeCheck time;
+    private final DeadlineCheck deadlines;
     private final HistoryRecorder keyHistory;
     private final RequestRecorder recorder;
     private final LeaseLockWorkload leaseLockClients;
@@ -88,8 +90,10 @@ public final class Simulation {
         this.simulationScript = simulationScript;
         this.randomness = new Randomness(simulationScript.seed());
         this.scheduler = new SimScheduler(randomness, traceListener);
-        this.cluster =
-                new SimCluster(scheduler, simulationScript.simConditions(), List.of(members, raftSafety, quorums));
+        this.deadlines =
+                new DeadlineCheck(scheduler, simulationScript.simConditions().clockDrift());
+        this.cluster = new SimCluster(
+                scheduler, simulationScript.simConditions(), List.of(members, raftSafety, quorums, deadlines));
         this.replicas = new ReplicaCheck(scheduler);
         this.time = new TimeCheck(scheduler, simulationScript.simConditions().clockDrift());
         this.keyHistory = HistoryRecorder.ofClientKeys(scheduler);
@@ -274,6 +278,7 @@ public final class Simulation {
                     raftSafety.observe(consensus);
                     quorums.observe(consensus);
                 }
+                deadlines.observe(member, consensus);
                 if (replicas.check(member)) {
                     time.observe(member);
                     keyHistory.observe(member);

@@ -49,11 +49,20 @@ public sealed interface PeerMessage {
     /// The hash of the sender's state right after the entry at `index`.
     record StateHashReport(long index, long stateHash) implements PeerMessage {}
 
+    /// Requests a [ClockReport].
+    ///
+    /// @param incarnation tells this run of the sender's process from earlier runs
+    /// @param sentNanos the sender's monotonic clock
+    record ClockQuery(long incarnation, long sentNanos) implements PeerMessage {}
+
     /// The sender's clocks. Times are in milliseconds since 1970.
     ///
-    /// @param clusterMillis the cluster's time; 0 if the sender does not know it yet
+    /// @param query the request for this report, from which its receiver computes how old it can be
+    /// @param term the term of the leader whose time the sender continues; 0 if it knows none
     /// @param holdMillis how much longer the sender holds back a jump of the clocks; 0 if it does not
-    record ClockReport(boolean isLeader, long wallMillis, long clusterMillis, long holdMillis) implements PeerMessage {}
+    record ClockReport(
+            ClockQuery query, long term, boolean isLeader, long wallMillis, long clusterMillis, long holdMillis)
+            implements PeerMessage {}
 
     /// A message of a snapshot transfer.
     sealed interface SnapshotTransfer extends PeerMessage {}
@@ -119,7 +128,7 @@ public sealed interface PeerMessage {
             case HealthQuery query -> false;
             case HealthReply reply -> false;
             case StateHashReport report -> false;
-            case ClockReport report -> false;
+            case ClockQuery _, ClockReport _ -> false;
         };
     }
 }

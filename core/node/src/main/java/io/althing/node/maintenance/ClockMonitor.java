@@ -1,6 +1,8 @@
 package io.althing.node.maintenance;
 
 import io.althing.node.ClockStatus;
+import io.althing.node.environment.MonotonicClock;
+import io.althing.node.environment.PeerMessage.ClockQuery;
 import io.althing.node.environment.PeerMessage.ClockReport;
 import io.althing.node.environment.PeerNetwork;
 import io.althing.node.request.ClusterClock;
@@ -13,7 +15,7 @@ public final class ClockMonitor {
     private static final System.Logger LOG = System.getLogger(ClockMonitor.class.getName());
     private static final long REPORT_NANOS = 1_000_000_000L;
 
-    /// A report that was delayed looks like a wrong clock until the next one arrives.
+    /// Clocks that are set at the same moment seem to disagree until their next reports arrive.
     private static final int ROUNDS_BEFORE_ALARM = 3;
 
     private enum Finding {
@@ -26,37 +28,56 @@ public final class ClockMonitor {
     private final ClusterClock clock;
     private final Raft raft;
     private final PeerNetwork network;
-    private boolean hasReported;
-    private long reportedNanos;
+    private final MonotonicClock monotonicClock;
+    private final long incarnation;
+    private boolean hasAsked;
+    private long askedNanos;
     private Finding logged = Finding.NONE;
     private int differingRounds;
 
-    public ClockMonitor(ClusterClock clock, Raft raft, PeerNetwork network) {
+    /// @param incarnation drawn at random at each start of this member
+    public ClockMonitor(
+            ClusterClock clock, Raft raft, PeerNetwork network, MonotonicClock monotonicClock, long incarnation) {
         this.clock = clock;
         this.raft = raft;
         this.network = network;
+        this.monotonicClock = monotonicClock;
+        this.incarnation = incarnation;
     }
 
-    /// Reports before any vote, so that a new leader knows the clocks of a majority. Any thread.
-    public void connected(MemberId peer) {
-        network.send(peer, clock.report());
+    /// Requests the clocks of another member. Any thread.
+    public void ask(MemberId peer) {
+        network.send(peer, new ClockQuery(incarnation, monotonicClock.nanoTime()));
+    }
+
+    /// Reports this member's clocks at once, so that the report precedes the replies to later
+    /// messages. Any thread.
+    public void answer(MemberId from, ClockQuery query) {
+        network.send(from, clock.report(query));
+        if (!clock.hasReportOf(from)) {
+            // The peer could not answer an earlier query if it had no connection to this member yet.
+            ask(from);
+        }
     }
 
     /// Another member has reported its clocks. Any thread.
-    public void received(MemberId from, ClockReport report, boolean isFromLeader) {
-        clock.reported(from, report, isFromLeader);
+    public void received(MemberId from, ClockReport report) {
+        // The monotonic clock of an earlier process says nothing about the age of a report.
+        if (report.query().incarnation() == incarnation) {
+            clock.reported(from, report);
+        }
     }
 
     public void tick(long nowNanos) {
-        if (hasReported && nowNanos - reportedNanos < REPORT_NANOS) {
+        if (hasAsked && nowNanos - askedNanos < REPORT_NANOS) {
             return;
         }
-        hasReported = true;
-        reportedNanos = nowNanos;
-        ClockReport report = clock.report();
+        hasAsked = true;
+        askedNanos = nowNanos;
+
         for (MemberId member : raft.status().configuration().members()) {
             if (!member.equals(raft.status().self())) {
-                network.send(member, report);
+                ask(member);
             }
         }
         ClockStatus status = clock.status();

@@ -9,7 +9,7 @@ import io.althing.node.MemberOptions;
 import io.althing.node.MemberStartException;
 import io.althing.node.environment.Environment;
 import io.althing.node.membership.FeatureGate;
-import io.althing.node.request.CommandBatch;
+import io.althing.node.request.ClusterClock.LoggedTime;
 import io.althing.raft.RecoveredState;
 import io.althing.raft.log.EntryKind;
 import io.althing.raft.log.LogEntry;
@@ -21,6 +21,7 @@ import io.althing.store.Store;
 import io.althing.store.StoreLoader;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineFailure;
+import io.althing.store.module.EntryTime;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -172,16 +173,20 @@ public final class StartupRecovery {
                 List.copyOf(window));
     }
 
-    /// Returns the time of the last entry that has one, or 0. After a crash the store is behind the journal.
-    public static long lastTimeMillis(RecoveredState recovered, Store store) {
-        long appliedMillis = store.applied().timeMillis();
-        for (LogEntry entry : recovered.window().reversed()) {
+    /// Returns the time of the last entry that has one. The journal is preferred to the store, because
+    /// only an entry says whether it announces a step.
+    public static LoggedTime lastTime(Journal journal, Store store) {
+        Store.Applied applied = store.applied();
+        for (long index = journal.lastIndex();
+                index > journal.start().position().index();
+                index--) {
+            LogEntry entry = fetch(journal, index, 1).getFirst();
             if (entry.kind() == EntryKind.COMMAND) {
-                return Math.max(
-                        appliedMillis, CommandBatch.decode(entry.payload()).timeMillis());
+                LoggedTime logged = LoggedTime.of(entry);
+                return new LoggedTime(logged.term(), logged.time().atLeast(applied.timeMillis()));
             }
         }
-        return appliedMillis;
+        return new LoggedTime(applied.term(), EntryTime.of(applied.timeMillis()));
     }
 
     /// Reads entries for a peer or for apply; empty if they were compacted meanwhile. Damage found here stops

@@ -4,14 +4,17 @@ import static io.althing.node.ClockStatus.TOLERANCE_MILLIS;
 
 import io.althing.node.ClockStatus;
 import io.althing.node.environment.MonotonicClock;
+import io.althing.node.environment.PeerMessage.ClockQuery;
 import io.althing.node.environment.PeerMessage.ClockReport;
 import io.althing.node.environment.WallClock;
+import io.althing.raft.log.LogEntry;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.module.EntryTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The time that state machines see: the leader writes it into each log entry. Any thread.
 ///
@@ -22,33 +25,56 @@ import java.util.Set;
 /// - A jump ahead is held back for as long as it is large, at most [#HOLD_MILLIS_MAX], or until an
 ///   operator accepts it. If the clocks return meanwhile, nothing has happened.
 /// - After a jump back the time stays ahead, as it never goes back, and runs slower by a hundredth.
+///
+/// A deadline would end early if an entry had a time that lags, and a later entry had a time that does
+/// not. These rules prevent that:
+///
+/// - Each report answers a query, so its age is bounded. A report moves the time only as far as it
+///   proves that the time is wrong, and a late report does not move it at all.
+/// - A leader whose time lags announces the step in each entry: see [EntryTime].
+/// - A new leader continues the time of the latest term that it or one of its voters knows. If its log
+///   has entries of a later term, it does not start ahead of the time that those entries imply.
 public final class ClusterClock implements InstantSource {
     static final long HOLD_MILLIS_MAX = Duration.ofMinutes(10).toMillis();
 
     private static final System.Logger LOG = System.getLogger(ClusterClock.class.getName());
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /// A difference within the tolerance becomes smaller by a millisecond in so many.
+    /// A time that is ahead within the tolerance loses a millisecond in so many.
     private static final long CORRECTION = 8;
 
-    /// The same for a time that is further ahead.
+    /// The same for a time that is further ahead, and for a time that is behind within the tolerance.
+    /// While the time catches up, delays are shorter by this share.
     private static final long SLOW_CORRECTION = 100;
 
     /// Clocks that agree can differ by so much, because each is rounded to milliseconds.
     private static final long ROUNDING_MILLIS = 2;
 
-    /// Reports are late by their time in the network, so closer clocks are taken to agree.
+    /// Clocks that are closer than this are taken to agree.
     private static final long AGREEMENT_MILLIS = TOLERANCE_MILLIS / 2;
+
+    /// The time of a log entry, and the term of the leader that wrote it.
+    public record LoggedTime(long term, EntryTime time) {
+        /// @param entry one with commands
+        public static LoggedTime of(LogEntry entry) {
+            return new LoggedTime(
+                    entry.term(), CommandBatch.decode(entry.payload()).time());
+        }
+    }
 
     private final WallClock wallClock;
     private final MonotonicClock monotonicClock;
     private final VoterClocks voterClocks;
 
-    /// The time of the last entry that was written or applied.
+    /// The last entry that was written or applied.
+    private LoggedTime last;
+
+    /// The highest time of such an entry.
     private long lastMillis;
 
-    /// Whether this member has led, or has heard the time from another one, since its start.
-    private boolean isKnown;
+    /// The term of the leader whose time this member continues; 0 if it has neither led nor learned the
+    /// time from another member since its start.
+    private long timeTerm;
 
     private boolean isLeading;
 
@@ -65,12 +91,13 @@ public final class ClusterClock implements InstantSource {
     private long holdEndNanos;
     private long leaderHoldEndNanos;
 
-    /// @param lastMillis the time of the last entry in this member's log; 0 if none has a time
-    public ClusterClock(MemberId self, WallClock wallClock, MonotonicClock monotonicClock, long lastMillis) {
+    /// @param last the last entry in this member's log that has a time; with the time 0 if there is none
+    public ClusterClock(MemberId self, WallClock wallClock, MonotonicClock monotonicClock, LoggedTime last) {
         this.voterClocks = new VoterClocks(self);
         this.wallClock = wallClock;
         this.monotonicClock = monotonicClock;
-        this.lastMillis = lastMillis;
+        this.last = last;
+        this.lastMillis = last.time.millis();
 
         this.updatedNanos = monotonicClock.nanoTime();
         this.leaderHoldEndNanos = updatedNanos;
@@ -81,17 +108,26 @@ public final class ClusterClock implements InstantSource {
         long wallMillis = wallClock.millis();
         long passedNanos = nowNanos - updatedNanos;
         updatedNanos = nowNanos;
-        VoterClocks.Range range = voterClocks.range(wallMillis, nowNanos);
+        boolean isKnown = timeTerm != 0;
+        VoterClocks.Range range = voterClocks.range(wallMillis, nowNanos, !isKnown);
         if (isKnown) {
             advance(passedNanos);
             correct(target(range, wallMillis, timeMillis), passedNanos);
         } else {
-            timeMillis = afterStopOfAll(target(range, wallMillis, range.earliestMillis()));
+            timeMillis = timeByLog(wallMillis);
         }
-        timeMillis = Math.max(timeMillis, lastMillis);
-        long majorityMillis = target(range, wallMillis, timeMillis);
+        moveTo(Math.max(timeMillis, lastMillis));
+        // Without reports, as after a pause, a jump that is held back must still be announced.
+        long majorityMillis =
+                range.isOfMajority() || !isKnown ? target(range, wallMillis, timeMillis) : timeMillis + behindMillis;
         ownErrorMillis = beyondTolerance(wallMillis - majorityMillis);
-        hold(beyondTolerance(majorityMillis - timeMillis));
+        hold(beyondTolerance(majorityMillis - timeMillis), range.isOfMajority());
+    }
+
+    /// Sets the time, and keeps what is known about the clocks of the majority.
+    private void moveTo(long millis) {
+        behindMillis = behindMillis == 0 ? 0 : beyondTolerance(behindMillis + timeMillis - millis);
+        timeMillis = millis;
     }
 
     /// Returns the time of the majority that is nearest to another one, or this member's own if it is the same.
@@ -106,11 +142,13 @@ public final class ClusterClock implements InstantSource {
         return Math.abs(millis) > TOLERANCE_MILLIS ? millis : 0;
     }
 
-    /// No monotonic clock has measured the stop, so a long one cannot be told from a jump, and is held back
-    /// like one.
-    private long afterStopOfAll(long majorityMillis) {
-        boolean isHeld = lastMillis != 0 && majorityMillis - lastMillis > HOLD_MILLIS_MAX;
-        return isHeld ? lastMillis : majorityMillis;
+    /// Returns the time that continues the last entry, for a member that has not followed the leader of
+    /// that entry, as after a stop of all members. The time lags as much as the entry announces. No
+    /// monotonic clock has measured the time since, so a long stop is held back like a jump.
+    private long timeByLog(long wallMillis) {
+        VoterClocks.Range range = voterClocks.range(wallMillis, updatedNanos, true);
+        long millis = target(range, wallMillis, range.earliestMillis()) - last.time.stepMillis();
+        return lastMillis != 0 && millis - lastMillis > HOLD_MILLIS_MAX ? lastMillis : Math.max(millis, lastMillis);
     }
 
     private void advance(long nanos) {
@@ -123,7 +161,8 @@ public final class ClusterClock implements InstantSource {
         if (differenceMillis > TOLERANCE_MILLIS) {
             return;
         }
-        long nanosMax = passedNanos / (differenceMillis < -TOLERANCE_MILLIS ? SLOW_CORRECTION : CORRECTION);
+        boolean isSlow = differenceMillis > 0 || differenceMillis < -TOLERANCE_MILLIS;
+        long nanosMax = passedNanos / (isSlow ? SLOW_CORRECTION : CORRECTION);
         if (Math.abs(differenceMillis) <= ROUNDING_MILLIS + nanosMax / NANOS_PER_MILLI) {
             timeMillis = majorityMillis;
         } else {
@@ -131,18 +170,22 @@ public final class ClusterClock implements InstantSource {
         }
     }
 
-    private void hold(long nowBehindMillis) {
+    /// @param isConfirmed whether a majority has recently reported the clocks that cause this difference
+    private void hold(long nowBehindMillis, boolean isConfirmed) {
         boolean isNewJump = behindMillis <= 0 || nowBehindMillis - behindMillis > TOLERANCE_MILLIS;
+        boolean isOver = isLeading && updatedNanos - holdEndNanos >= 0;
         behindMillis = nowBehindMillis;
-        if (behindMillis > 0 && (isNewJump || !isKnown)) {
+        if (behindMillis > 0 && (isNewJump || timeTerm == 0 || (isOver && !isConfirmed))) {
             beginHold();
-        } else if (behindMillis > 0 && isLeading && updatedNanos - holdEndNanos >= 0) {
+        } else if (behindMillis > 0 && isOver) {
             step("it has lasted");
         }
     }
 
+    /// The step must not come earlier than the log announces it.
     private void beginHold() {
-        holdEndNanos = updatedNanos + Math.min(behindMillis, HOLD_MILLIS_MAX) * NANOS_PER_MILLI;
+        long millis = Math.max(behindMillis, last.time.stepAtMillis() - timeMillis);
+        holdEndNanos = updatedNanos + Math.min(millis, HOLD_MILLIS_MAX) * NANOS_PER_MILLI;
     }
 
     private long holdMillis() {
@@ -182,15 +225,30 @@ public final class ClusterClock implements InstantSource {
         voterClocks.voters(voters);
     }
 
-    /// This member begins to lead, or does not lead any more.
-    public synchronized void leads(boolean isLeader) {
-        update();
-        if (isLeader && !isLeading) {
-            isKnown = true;
-            // The step must not come earlier than the last leader has announced it.
-            beginHold();
+    /// This member begins to lead.
+    ///
+    /// @param lastInLog the last entry of its log that has a time; null if that entry is applied
+    public synchronized void leads(long term, @Nullable LoggedTime lastInLog) {
+        if (lastInLog != null) {
+            last = lastInLog;
+            lastMillis = Math.max(lastMillis, last.time.millis());
         }
-        isLeading = isLeader;
+        update();
+        if (timeTerm < last.term) {
+            moveTo(Math.min(timeMillis, timeByLog(wallClock.millis())));
+        }
+        if (behindMillis == 0 && timeMillis < last.time.stepAtMillis()) {
+            // This holds until a majority has reported its clocks.
+            behindMillis = last.time.stepMillis();
+        }
+        timeTerm = term;
+        isLeading = true;
+        beginHold();
+    }
+
+    /// This member does not lead.
+    public synchronized void follows() {
+        isLeading = false;
     }
 
     /// Takes the jump that is held back, if this member leads and the jump is not larger.
@@ -204,55 +262,51 @@ public final class ClusterClock implements InstantSource {
     /// Returns a copy of an encoded batch with the time of this call. Only on the leader.
     public synchronized byte[] stamp(byte[] payload) {
         lastMillis = millis();
-        boolean hasStep = behindMillis > 0;
-        return CommandBatch.withTime(
-                payload,
-                hasStep
-                        ? new EntryTime(lastMillis, lastMillis + holdMillis(), behindMillis)
-                        : EntryTime.of(lastMillis));
+        EntryTime time = behindMillis > 0
+                ? new EntryTime(lastMillis, lastMillis + holdMillis(), behindMillis)
+                : EntryTime.of(lastMillis);
+        last = new LoggedTime(timeTerm, time);
+        return CommandBatch.withTime(payload, time);
     }
 
-    /// Returns what this member tells the others.
-    public synchronized ClockReport report() {
+    /// Returns the answer to another member's query.
+    public synchronized ClockReport report(ClockQuery query) {
         update();
-        return new ClockReport(isLeading, wallClock.millis(), isKnown ? timeMillis : 0, holdMillis());
+        return new ClockReport(query, timeTerm, isLeading, wallClock.millis(), timeMillis, holdMillis());
     }
 
-    /// Another member has reported its clocks.
-    ///
-    /// @param isFromLeader whether this member follows the sender
-    public synchronized void reported(MemberId from, ClockReport report, boolean isFromLeader) {
+    /// Returns whether this member remembers a report of another member.
+    public synchronized boolean hasReportOf(MemberId member) {
+        return voterClocks.hasReportOf(member);
+    }
+
+    /// Another member has answered a query of this process.
+    public synchronized void reported(MemberId from, ClockReport report) {
         update();
-        voterClocks.reported(from, report.wallMillis(), updatedNanos);
-        boolean isFarFromLeader =
-                isFromLeader && report.isLeader() && Math.abs(report.clusterMillis() - timeMillis) > AGREEMENT_MILLIS;
-        if (report.clusterMillis() != 0 && !isLeading && (!isKnown || isFarFromLeader)) {
-            takeOver(report.clusterMillis());
+        // The sender has read its clocks at some moment since the query.
+        long delayMillis =
+                Math.ceilDiv(Math.max(0, updatedNanos - report.query().sentNanos()), NANOS_PER_MILLI);
+        voterClocks.reported(from, report.wallMillis(), delayMillis, wallClock.millis(), updatedNanos);
+        boolean isNewer = report.term() > timeTerm || (report.term() == timeTerm && report.isLeader());
+        if (isLeading || !isNewer || delayMillis > VoterClocks.DELAY_MILLIS_MAX) {
+            return;
         }
-        if (report.isLeader() && report.holdMillis() > 0 && !isLeading) {
+        long aheadMillis = timeMillis - report.clusterMillis();
+        if (aheadMillis < -ROUNDING_MILLIS || aheadMillis > delayMillis + ROUNDING_MILLIS) {
+            moveTo(report.clusterMillis() + Math.clamp(aheadMillis, 0, delayMillis));
+        }
+        timeTerm = report.term();
+        if (report.isLeader()) {
             // This member converts the times of its clients by the moment of the leader's step.
             leaderHoldEndNanos = updatedNanos + report.holdMillis() * NANOS_PER_MILLI;
         }
     }
 
-    /// An entry with this time was applied.
-    ///
-    /// @param millis 0 if it has none
-    /// @param isRecent whether it was appended since this member started. The time of others can be from long
-    ///     ago
-    public synchronized void applied(long millis, boolean isRecent) {
-        if (!isKnown && isRecent && millis > lastMillis) {
-            // A leader of an older version sends no reports.
-            update();
-            takeOver(millis);
+    /// An entry was applied. It can be of any age, so its time is only a lower bound.
+    public synchronized void applied(LoggedTime entry) {
+        if (entry.term > last.term || entry.time.millis() >= last.time.millis()) {
+            last = entry;
         }
-        lastMillis = Math.max(lastMillis, millis);
-    }
-
-    private void takeOver(long millis) {
-        if (Math.abs(millis - timeMillis) > AGREEMENT_MILLIS) {
-            timeMillis = millis;
-        }
-        isKnown = true;
+        lastMillis = Math.max(lastMillis, entry.time.millis());
     }
 }

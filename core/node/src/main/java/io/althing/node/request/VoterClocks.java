@@ -12,6 +12,9 @@ final class VoterClocks {
     /// Members report once per second.
     private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
+    /// A report that has taken longer says too little about a clock, unless nothing else is known.
+    static final long DELAY_MILLIS_MAX = 500;
+
     /// The times that no majority contradicts. One wrong clock of three or more moves neither end
     /// past a right clock; with an odd number of voters that have all reported, both are the median.
     ///
@@ -24,7 +27,7 @@ final class VoterClocks {
         }
     }
 
-    private record Report(long wallMillis, long receivedNanos) {}
+    private record Report(long wallMillis, long receivedNanos, boolean isLate) {}
 
     private final MemberId self;
     private final TreeMap<MemberId, Report> reports = new TreeMap<>();
@@ -38,19 +41,31 @@ final class VoterClocks {
         voters = current;
     }
 
-    void reported(MemberId from, long wallMillis, long nowNanos) {
+    /// Records that the clock of another member shows between `wallMillis` and `wallMillis +
+    /// delayMillis` now. Of these times, the one nearest to this member's clock counts. So right clocks
+    /// agree, however late a report is.
+    void reported(MemberId from, long wallMillis, long delayMillis, long ownMillis, long nowNanos) {
         reports.values().removeIf(report -> nowNanos - report.receivedNanos > AGE_NANOS_MAX);
-        reports.put(from, new Report(wallMillis, nowNanos));
+        long nearestMillis = wallMillis + Math.clamp(ownMillis - wallMillis, 0, delayMillis);
+        var report = new Report(nearestMillis, nowNanos, delayMillis > DELAY_MILLIS_MAX);
+        reports.merge(from, report, (before, next) -> next.isLate && !before.isLate ? before : next);
     }
 
-    Range range(long ownMillis, long nowNanos) {
+    boolean hasReportOf(MemberId member) {
+        return reports.containsKey(member);
+    }
+
+    /// @param countsLate whether reports count that took longer than [#DELAY_MILLIS_MAX]
+    Range range(long ownMillis, long nowNanos, boolean countsLate) {
         long[] known = new long[voters.size()];
         int count = 0;
         for (MemberId voter : voters) {
             Report report = reports.get(voter);
             if (voter.equals(self)) {
                 known[count++] = ownMillis;
-            } else if (report != null && nowNanos - report.receivedNanos <= AGE_NANOS_MAX) {
+            } else if (report != null
+                    && (countsLate || !report.isLate)
+                    && nowNanos - report.receivedNanos <= AGE_NANOS_MAX) {
                 known[count++] = report.wallMillis + TimeUnit.NANOSECONDS.toMillis(nowNanos - report.receivedNanos);
             }
         }

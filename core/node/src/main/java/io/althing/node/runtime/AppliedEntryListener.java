@@ -11,6 +11,7 @@ import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
 import io.althing.store.cluster.MemberAlarm;
+import io.althing.store.module.EntryTime;
 import java.util.function.Supplier;
 
 /// Passes the events of the applier to the other parts of the member.
@@ -57,8 +58,8 @@ final class AppliedEntryListener implements Applier.Listener {
     }
 
     @Override
-    public void timeApplied(long millis) {
-        clusterClock.applied(millis, core.readIndexQueue.isCaughtUp());
+    public void timeApplied(long term, EntryTime time) {
+        clusterClock.applied(new ClusterClock.LoggedTime(term, time));
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.MembershipChange;
+import io.althing.store.module.EntryTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +44,8 @@ final class Applier {
         /// @param bytes the size of the entries since the last call
         void applied(long term, long index, int ownBatches, long bytes);
 
-        /// @param millis the time of an entry that was applied; 0 if it has none
-        void timeApplied(long millis);
+        /// An entry with this time was applied, or a snapshot that ends with it.
+        void timeApplied(long term, EntryTime time);
 
         void leaseGranted(Store.Lease lease, long index);
 
@@ -192,7 +193,7 @@ final class Applier {
         CommandBatch batch = CommandBatch.decode(logEntry.payload());
         List<Command> commands = new ArrayList<>(batch.commands().size());
         List<CommandResult> commandResults = decodeAndApply(logEntry, batch, commands);
-        listener.timeApplied(batch.timeMillis());
+        listener.timeApplied(logEntry.term(), batch.time());
         for (int i = 0; i < commands.size(); i++) {
             notifyOf(logEntry, commands.get(i).unwrap(), commandResults.get(i));
             OperationCounter.count(commandResults.get(i), nodeMetrics);
@@ -344,7 +345,8 @@ final class Applier {
     /// Continues with another store at a later index; queued entries up to that index are skipped.
     void moveTo(Store other) {
         store = other;
-        listener.timeApplied(other.applied().timeMillis());
+        listener.timeApplied(
+                other.applied().term(), EntryTime.of(other.applied().timeMillis()));
         term = other.applied().term();
         index = other.applied().index();
     }

@@ -24,6 +24,7 @@ import io.althing.raft.Raft;
 import io.althing.raft.RaftEffect;
 import io.althing.raft.RaftEvent;
 import io.althing.raft.RaftInput;
+import io.althing.raft.RaftMessage;
 import io.althing.raft.RaftOptions;
 import io.althing.raft.RecoveredState;
 import io.althing.raft.log.LogEntry;
@@ -75,13 +76,14 @@ final class MemberComponents {
         this.applyMonitor = newApplyMonitor();
         RecoveredState recovered = StartupRecovery.recovered(journal, store);
         Raft raft = newRaft(recovered);
-        this.clusterClock = newClusterClock(recovered, raft);
-        this.clockMonitor = new ClockMonitor(clusterClock, raft, environment.peerNetwork());
+        this.clusterClock = newClusterClock(raft);
+        this.clockMonitor = new ClockMonitor(
+                clusterClock, raft, environment.peerNetwork(), environment.monotonicClock(), incarnation);
         WriteQueue writeQueue = newWriteQueue(incarnation);
         ReadIndexQueue readIndexQueue = new ReadIndexQueue(
                 incarnation >>> 1, store.applied().index(), this::requestReadIndex, environment, this::store);
-        this.core =
-                new RaftLoop(raft, environment, new Effects(member), writeQueue, readIndexQueue, clusterClock::stamp);
+        this.core = new RaftLoop(
+                raft, environment, new Effects(member, raft), writeQueue, readIndexQueue, clusterClock::stamp);
         JournalSyncTimes syncs = new JournalSyncTimes();
         this.journalWriter = new JournalWriter(
                 journal, environment, syncs, sequence -> core.postInput(new RaftInput.Persisted(sequence)));
@@ -124,12 +126,12 @@ final class MemberComponents {
                 member::randomId);
     }
 
-    private ClusterClock newClusterClock(RecoveredState recovered, Raft raft) {
+    private ClusterClock newClusterClock(Raft raft) {
         var clock = new ClusterClock(
                 options.self(),
                 environment.wallClock(),
                 environment.monotonicClock(),
-                StartupRecovery.lastTimeMillis(recovered, store));
+                StartupRecovery.lastTime(journal, store));
         clock.voters(raft.status().configuration().voters());
         return clock;
     }
@@ -277,9 +279,11 @@ final class MemberComponents {
     /// Passes the effects of consensus to the parts that execute them.
     private final class Effects implements RaftLoop.EffectHandler {
         private final Member member;
+        private final Raft raft;
 
-        Effects(Member member) {
+        Effects(Member member, Raft raft) {
             this.member = member;
+            this.raft = raft;
         }
 
         @Override
@@ -294,6 +298,10 @@ final class MemberComponents {
 
         @Override
         public void send(MemberId to, PeerMessage message) {
+            if (message instanceof PeerMessage.Consensus(RaftMessage.VoteRequest _)) {
+                // The answer precedes the vote, so a new leader knows the clocks of a majority.
+                clockMonitor.ask(to);
+            }
             environment.peerNetwork().send(to, message);
         }
 
@@ -317,7 +325,15 @@ final class MemberComponents {
 
         @Override
         public void roleChanged(LeaderInfo leaderInfo) {
-            clusterClock.leads(leaderInfo.isSelf());
+            if (leaderInfo.isSelf()) {
+                LogEntry last = raft.lastCommand();
+                clusterClock.leads(leaderInfo.term(), last == null ? null : ClusterClock.LoggedTime.of(last));
+            } else {
+                clusterClock.follows();
+                if (leaderInfo.leader() instanceof MemberId leader) {
+                    clockMonitor.ask(leader);
+                }
+            }
             clusterMembership.roleChanged(leaderInfo);
             if (!leaderInfo.isSelf()) {
                 leases.demoted();

@@ -82,8 +82,8 @@ final class PeerEventHandler implements PeerListener {
             case PeerMessage.HealthReply(var requestId, var view) -> core.post(() -> health.onReply(requestId, view));
             case PeerMessage.StateHashReport(var index, var hash) ->
                 core.post(() -> states.reported(from, index, hash));
-            case PeerMessage.ClockReport report ->
-                clocks.received(from, report, from.equals(core.leadership().leader()));
+            case PeerMessage.ClockQuery query -> clocks.answer(from, query);
+            case PeerMessage.ClockReport report -> clocks.received(from, report);
             case PeerMessage.SnapshotTransfer snapshotTransfer -> snapshotManager.on(from, snapshotTransfer);
         }
     }
@@ -91,7 +91,7 @@ final class PeerEventHandler implements PeerListener {
     @Override
     public void connected(MemberId peer) {
         clusterMembership.connected(peer, environment.monotonicClock().nanoTime());
-        clocks.connected(peer);
+        clocks.ask(peer);
         core.post(() -> resend(peer));
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// good.
 public record HandshakeRequest(long clusterId, long from, long to, UUID directory, boolean isBulk, List<String> urls) {
     /// Raised when members of two builds would apply one log differently, and no feature level prevents it.
-    static final int VERSION = 5;
+    static final int VERSION = 6;
 
     /// The size of the fields before the URLs.
     private static final int FIXED_BYTES = 8 + 4 + 8 + 8 + 8 + 16 + 1 + 2;

@@ -36,10 +36,8 @@ public final class PeerMessageCodec {
     private static final int SNAPSHOT_NEWS = 32;
     private static final int HEALTH_QUERY = 33;
     private static final int HEALTH_REPLY = 34;
-
-    /// A clock report is written as the reply to a renewal with this id, which no renewal has, so
-    /// older versions ignore it. It cannot wait for a feature level: the first entry needs the time.
-    private static final long CLOCK_REPORT_ID = Long.MIN_VALUE;
+    private static final int CLOCK_QUERY = 35;
+    private static final int CLOCK_REPORT = 36;
 
     private PeerMessageCodec() {}
 
@@ -69,8 +67,8 @@ public final class PeerMessageCodec {
                         .writeLong(answer.remainingMillis());
             case PeerMessage.StateHashReport(var index, var stateHash) ->
                 out.writeByte(STATE_REPORT).writeLong(index).writeLong(stateHash);
-            case PeerMessage.ClockReport(var isLeader, var wall, var cluster, var hold) ->
-                encode(new PeerMessage.KeepAliveReply(CLOCK_REPORT_ID, isLeader, List.of(wall, cluster, hold)), out);
+            case PeerMessage.ClockQuery query -> writeQuery(out.writeByte(CLOCK_QUERY), query);
+            case PeerMessage.ClockReport report -> writeReport(out.writeByte(CLOCK_REPORT), report);
             case PeerMessage.HealthQuery(var requestId) ->
                 out.writeByte(HEALTH_QUERY).writeLong(requestId);
             case PeerMessage.HealthReply(var requestId, var health) ->
@@ -145,7 +143,7 @@ public final class PeerMessageCodec {
             case FORWARD_BULK -> new PeerMessage.ForwardBulk(in.readInt(), (PeerMessage.Forward) decode(FORWARD, in));
             case FORWARD_REFUSED -> new PeerMessage.ForwardRefused(in.readLong(), in.readLong());
             case KEEP_ALIVE -> new PeerMessage.KeepAlive(in.readLong(), readLongs(in));
-            case KEEP_ALIVE_REPLY -> keepAliveReply(in);
+            case KEEP_ALIVE_REPLY -> new PeerMessage.KeepAliveReply(in.readLong(), in.readBoolean(), readLongs(in));
             case LEASE_QUERY -> new PeerMessage.LeaseQuery(in.readLong(), in.readLong());
             case LEASE_ANSWER ->
                 new PeerMessage.LeaseQueryReply(in.readLong(), in.readBoolean(), in.readLong(), in.readLong());
@@ -162,17 +160,27 @@ public final class PeerMessageCodec {
                         in.readLong(), new MemberId(in.readLong()), in.readLong(), snapshotStatus(in));
             case HEALTH_QUERY -> new PeerMessage.HealthQuery(in.readLong());
             case HEALTH_REPLY -> new PeerMessage.HealthReply(in.readLong(), readHealth(in));
+            case CLOCK_QUERY -> readQuery(in);
+            case CLOCK_REPORT ->
+                new PeerMessage.ClockReport(
+                        readQuery(in), in.readLong(), in.readBoolean(), in.readLong(), in.readLong(), in.readLong());
             case STATE_REPORT -> new PeerMessage.StateHashReport(in.readLong(), in.readLong());
             default -> throw new IllegalArgumentException("unknown message kind: " + kind);
         };
     }
 
-    private static PeerMessage keepAliveReply(ByteBuf in) {
-        var reply = new PeerMessage.KeepAliveReply(in.readLong(), in.readBoolean(), readLongs(in));
-        List<Long> values = reply.ttlSeconds();
-        return reply.requestId() == CLOCK_REPORT_ID && values.size() == 3
-                ? new PeerMessage.ClockReport(reply.isLeader(), values.get(0), values.get(1), values.get(2))
-                : reply;
+    private static void writeQuery(ByteBuf out, PeerMessage.ClockQuery query) {
+        out.writeLong(query.incarnation()).writeLong(query.sentNanos());
+    }
+
+    private static PeerMessage.ClockQuery readQuery(ByteBuf in) {
+        return new PeerMessage.ClockQuery(in.readLong(), in.readLong());
+    }
+
+    private static void writeReport(ByteBuf out, PeerMessage.ClockReport report) {
+        writeQuery(out, report.query());
+        out.writeLong(report.term()).writeBoolean(report.isLeader());
+        out.writeLong(report.wallMillis()).writeLong(report.clusterMillis()).writeLong(report.holdMillis());
     }
 
     private static SnapshotAckStatus ackStatus(ByteBuf in) {

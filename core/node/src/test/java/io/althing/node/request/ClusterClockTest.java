@@ -3,6 +3,9 @@ package io.althing.node.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.node.ClockStatus;
+import io.althing.node.environment.PeerMessage.ClockQuery;
+import io.althing.node.environment.PeerMessage.ClockReport;
+import io.althing.node.request.ClusterClock.LoggedTime;
 import io.althing.raft.membership.MemberId;
 import io.althing.store.module.EntryTime;
 import java.util.ArrayList;
@@ -24,6 +27,8 @@ class ClusterClockTest {
     private long passedMillis;
 
     private int leader;
+    private long term = 1;
+    private LoggedTime last = new LoggedTime(0, EntryTime.of(0));
 
     private final class Machine {
         final MemberId id = new MemberId(machines.size() + 1);
@@ -32,7 +37,12 @@ class ClusterClockTest {
         ClusterClock clock = create(0);
 
         ClusterClock create(long lastMillis) {
-            return new ClusterClock(id, () -> now() + errorMillis, () -> passedMillis * 1_000_000, lastMillis);
+            return new ClusterClock(
+                    id,
+                    () -> now() + errorMillis,
+                    () -> passedMillis * 1_000_000,
+                    new LoggedTime(
+                            last.term(), lastMillis == last.time().millis() ? last.time() : EntryTime.of(lastMillis)));
         }
 
         void start(long lastMillis) {
@@ -58,19 +68,23 @@ class ClusterClockTest {
 
     private void elect(int next) {
         leader = next;
-        for (int i = 0; i < machines.size(); i++) {
-            machines.get(i).clock.leads(i == next);
-        }
+        machines.forEach(each -> each.clock.follows());
+        machines.get(next).clock.leads(++term, last.term() == 0 ? null : last);
     }
 
     private void exchange() {
         for (Machine from : machines) {
             for (Machine to : machines) {
                 if (!from.equals(to) && from.isUp) {
-                    to.clock.reported(from.id, from.clock.report(), from.equals(machines.get(leader)));
+                    to.clock.reported(from.id, report(from));
                 }
             }
         }
+    }
+
+    /// Returns the answer to a query that is sent now.
+    private ClockReport report(Machine from) {
+        return from.clock.report(new ClockQuery(0, passedMillis * 1_000_000));
     }
 
     private void pass(long millis) {
@@ -90,7 +104,8 @@ class ClusterClockTest {
     private EntryTime stamp() {
         byte[] entry = machines.get(leader).clock.stamp(CommandBatch.encode(1, 2, 3, List.of()));
         EntryTime time = CommandBatch.decode(entry).time();
-        machines.forEach(each -> each.clock.applied(time.millis(), true));
+        last = new LoggedTime(term, time);
+        machines.forEach(each -> each.clock.applied(last));
         return time;
     }
 
@@ -247,17 +262,76 @@ class ClusterClockTest {
         assertTimeIsTrue();
     }
 
-    @Test
-    void aMemberContinuesTheTimeOfALeaderThatSendsNoReports() {
-        machines.add(new Machine());
-        machines.add(new Machine());
-        machines.getFirst().errorMillis = 4 * DAY;
-        machines.getFirst().start(START - DAY);
-        machines.getFirst().clock.applied(START, true);
-        passedMillis = MINUTE;
-        elect(0);
-
+    @ParameterizedTest
+    @ValueSource(longs = {100, 499, 800, 12_000, DAY})
+    void aLateReportDoesNotSetTheTimeBack(long delayMillis) {
+        start(0, 0, 0, 0);
+        pass(SECOND);
+        List<ClockReport> late = machines.stream().map(this::report).toList();
+        passedMillis += delayMillis;
+        machines.get(1).clock.reported(machines.get(0).id, late.get(0));
+        machines.get(1).clock.reported(machines.get(2).id, late.get(2));
+        elect(1);
         assertTimeIsTrue();
+        passedMillis += SECOND;
+        assertTimeIsTrue();
+    }
+
+    @Test
+    void aLeaderThatWasPausedStillAnnouncesTheStepAndWaitsForReportsBeforeItTakesIt() {
+        start(0, 0, 0, 0);
+        setAll(4 * DAY);
+        passedMillis += 2 * HOLD;
+        assertThat(stamp()).isEqualTo(new EntryTime(now(), now() + HOLD, 4 * DAY));
+    }
+
+    /// The first leader takes a step of a minute. The second leader has missed it, and holds the jump again.
+    private long deadlineOfALeaderThatHasMissedAStep() {
+        start(0, 0, 0, 0);
+        setAll(MINUTE);
+        machines.getFirst().clock.accept(MINUTE);
+        elect(1);
+        passedMillis += SECOND;
+        return stamp().after(10 * SECOND);
+    }
+
+    @Test
+    void aNewLeaderContinuesTheTimeOfTheLatestTermThatAVoterKnows() {
+        long deadline = deadlineOfALeaderThatHasMissedAStep();
+        machines.get(2).clock.reported(machines.get(1).id, report(machines.get(1)));
+        machines.get(0).clock.reported(machines.get(2).id, report(machines.get(2)));
+        assertThat(status(0).clusterMillis()).isEqualTo(deadline - 10 * SECOND);
+    }
+
+    @Test
+    void aNewLeaderThatKnowsALaterTermOnlyFromItsLogDoesNotJumpAhead() {
+        long deadline = deadlineOfALeaderThatHasMissedAStep();
+        passedMillis += SECOND;
+        elect(0);
+        assertThat(stamp().millis()).isEqualTo(deadline - 9 * SECOND);
+        assertThat(stamp().stepMillis()).isEqualTo(MINUTE);
+    }
+
+    @Test
+    void theReportOfADeposedLeaderIsIgnored() {
+        deadlineOfALeaderThatHasMissedAStep();
+        machines.get(2).clock.reported(machines.get(1).id, report(machines.get(1)));
+        var deposed = new ClockReport(
+                new ClockQuery(0, passedMillis * 1_000_000), term - 1, true, now() + MINUTE, now() + MINUTE, 0);
+        machines.get(2).clock.reported(machines.get(0).id, deposed);
+        assertThat(status(2).clusterMillis()).isEqualTo(now());
+    }
+
+    @Test
+    void aRestartOfAllMembersDoesNotTakeAStepThatIsAnnouncedForLater() {
+        start(0, 0, 0, 0);
+        setAll(MINUTE);
+        long deadline = stamp().after(10 * SECOND);
+        passedMillis += 3 * SECOND;
+        machines.forEach(each -> each.start(last.time().millis()));
+        exchange();
+        elect(1);
+        assertThat(stamp().millis()).isEqualTo(deadline - 7 * SECOND);
     }
 
     @Test
@@ -287,14 +361,14 @@ class ClusterClockTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {800, -800})
-    void aSmallDifferenceIsCorrectedGradually(long errorMillis) {
+    @CsvSource({"800, 10", "-800, -125"})
+    void aSmallDifferenceIsCorrectedGradually(long errorMillis, long millisPerSecond) {
         start(0, 0);
         setAll(errorMillis);
         pass(SECOND);
-        assertThat(stamp().millis()).isEqualTo(now() + Long.signum(errorMillis) * SECOND / 8);
+        assertThat(stamp().millis()).isEqualTo(now() + millisPerSecond);
 
-        pass(10 * SECOND);
+        pass(80 * SECOND);
         assertThat(stamp().millis()).isEqualTo(now() + errorMillis);
     }
 }

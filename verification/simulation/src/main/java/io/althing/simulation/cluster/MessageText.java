@@ -19,6 +19,7 @@ final class MessageText {
                 isLeader ? "keeps the leases for seconds: " + seconds : "is not the leader that keeps leases";
             case PeerMessage.LeaseQuery(var id, var lease) -> "asks how long lease " + lease + " lives";
             case PeerMessage.LeaseQueryReply answer -> "says how long the lease lives";
+            case PeerMessage.ClockQuery _ -> "asks for the time";
             case PeerMessage.ClockReport report -> "says that its wall clock shows " + report.wallMillis();
             case PeerMessage.HealthQuery query -> "asks which members are healthy";
             case PeerMessage.HealthReply reply -> "says which members are healthy";

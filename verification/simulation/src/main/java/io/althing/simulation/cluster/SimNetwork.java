@@ -72,6 +72,10 @@ public final class SimNetwork {
         return socket != null && socket.book.directories().containsKey(other);
     }
 
+    private static boolean isAboutClocks(PeerMessage message) {
+        return message instanceof PeerMessage.ClockQuery || message instanceof PeerMessage.ClockReport;
+    }
+
     public long delivered() {
         return delivered;
     }
@@ -265,7 +269,7 @@ public final class SimNetwork {
                 return;
             }
             Socket target = connection.target;
-            if (message instanceof PeerMessage.ClockReport) {
+            if (isAboutClocks(message)) {
                 report(target, message);
                 return;
             }
@@ -293,7 +297,8 @@ public final class SimNetwork {
             }
         }
 
-        /// Clock reports draw no random numbers, so that they do not shift the events of committed scripts.
+        /// Clock reports draw no random numbers, so that they do not shift the events of committed
+        /// scripts. They are late when their link is clogged or their receiver is paused.
         private void report(@Nullable Socket target, PeerMessage message) {
             if (target != null) {
                 long atNanos = faults.startNanos(self, target.self) + conditions.latencyNanos();
@@ -351,7 +356,11 @@ public final class SimNetwork {
                         "<- m" + self.value() + " " + MessageText.of(message));
             }
             scheduler.traceFact(bytes * 31L + target.self.value());
-            target.simProcess.attempt(() -> listener.received(self, message));
+            if (isAboutClocks(message)) {
+                target.simProcess.read(() -> listener.received(self, message));
+            } else {
+                target.simProcess.attempt(() -> listener.received(self, message));
+            }
         }
 
         @Override

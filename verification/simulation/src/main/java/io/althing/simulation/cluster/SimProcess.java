@@ -33,6 +33,7 @@ public final class SimProcess {
     private final SlowPhase slowLeases = new SlowPhase();
     private final List<Runnable> held = new ArrayList<>();
     private final List<Runnable> heldTimers = new ArrayList<>();
+    private final List<Runnable> unread = new ArrayList<>();
 
     /// Until when the tasks of some executors take long.
     private static final class SlowPhase {
@@ -61,6 +62,7 @@ public final class SimProcess {
 
     public void end() {
         isOver = true;
+        unread.clear();
         held.clear();
         heldTimers.clear();
     }
@@ -99,6 +101,9 @@ public final class SimProcess {
             scheduler.after(leftNanos, this::resume);
             return;
         }
+        List<Runnable> messages = List.copyOf(unread);
+        unread.clear();
+        messages.forEach(this::read);
         List<Runnable> tasks = new ArrayList<>(held);
         for (Runnable timer : heldTimers) {
             tasks.add(random.nextInt(tasks.size() + 1), timer);
@@ -182,6 +187,15 @@ public final class SimProcess {
                 return;
             }
             attempt(task);
+        }
+    }
+
+    /// Handles a message on the thread of the network. A paused process does that when it resumes.
+    void read(Runnable handler) {
+        if (pausedUntilNanos > scheduler.nowNanos()) {
+            unread.add(handler);
+        } else if (!isOver) {
+            attempt(handler);
         }
     }
 

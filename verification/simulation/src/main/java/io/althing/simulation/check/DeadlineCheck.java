@@ -1,0 +1,131 @@
+package io.althing.simulation.check;
+
+import io.althing.node.environment.PeerMessage;
+import io.althing.node.request.CommandBatch;
+import io.althing.raft.Raft;
+import io.althing.raft.RaftMessage;
+import io.althing.raft.RaftRole;
+import io.althing.raft.log.EntryKind;
+import io.althing.raft.log.LogEntry;
+import io.althing.raft.membership.MemberId;
+import io.althing.simulation.cluster.SimMember;
+import io.althing.simulation.cluster.SimNetwork;
+import io.althing.simulation.cluster.SimScheduler;
+import io.althing.store.module.EntryTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Checks that no deadline ends early in real time, as long as no fault has set a wall clock.
+///
+/// Any committed entry could start a delay of any length with [EntryTime#after], and any later entry
+/// could end it. So this compares the times of the entries themselves, whatever their commands are.
+/// It reads the entries from the network, so it does not check a cluster of one member.
+public final class DeadlineCheck implements SimNetwork.Observer {
+    /// The share by which the cluster's time may run faster while it follows a small difference.
+    private static final double CORRECTION = 0.01;
+
+    /// For the rounding of clocks.
+    private static final long SLACK_MILLIS = 10;
+
+    /// Of the entries that a leader appends within this time, only the first is kept as a start.
+    private static final long SAMPLE_MILLIS = 100;
+
+    /// @param trueMillis when the leader appended the entry
+    private record Stamp(long term, long trueMillis, EntryTime time) {}
+
+    /// What the leader of one term has appended and this check has not seen committed, by index.
+    private static final class Appended {
+        /// The true time at which the leader's log reached each length.
+        final TreeMap<Long, Long> trueMillis = new TreeMap<>();
+
+        final TreeMap<Long, EntryTime> times = new TreeMap<>();
+    }
+
+    private final SimScheduler scheduler;
+    private final double clockDrift;
+    private final long startMillis;
+    private final long wallErrorMillisMax;
+    private final Map<Long, Appended> byTerm = new TreeMap<>();
+    private final List<Stamp> starts = new ArrayList<>();
+    private long checkedIndex;
+    private long latestMillis;
+    private boolean isClockSet;
+
+    public DeadlineCheck(SimScheduler scheduler, double clockDrift) {
+        this.scheduler = scheduler;
+        this.clockDrift = clockDrift;
+        this.startMillis = scheduler.nowMillis();
+        this.wallErrorMillisMax = scheduler.wallErrorMillisMax();
+    }
+
+    private Appended appended(long term) {
+        return byTerm.computeIfAbsent(term, _ -> new Appended());
+    }
+
+    @Override
+    public void sent(MemberId from, MemberId to, PeerMessage message) {
+        if (message instanceof PeerMessage.Consensus(RaftMessage.AppendRequest append)) {
+            for (LogEntry entry : append.entries()) {
+                if (entry.kind() == EntryKind.COMMAND && entry.index() > checkedIndex) {
+                    appended(entry.term())
+                            .times
+                            .computeIfAbsent(
+                                    entry.index(),
+                                    _ -> CommandBatch.decode(entry.payload()).time());
+                }
+            }
+        }
+    }
+
+    /// Checks a member after each event in which it has run.
+    public void observe(SimMember member, Raft.RaftStatus status) {
+        isClockSet |= Math.abs(member.wallMillis() - scheduler.nowMillis()) > wallErrorMillisMax;
+        if (status.role() == RaftRole.LEADER) {
+            appended(status.term()).trueMillis.putIfAbsent(status.last().index(), scheduler.nowMillis());
+        }
+        var applied = member.member().store().applied();
+        if (applied.index() <= checkedIndex || isClockSet) {
+            return;
+        }
+        Appended appended = appended(applied.term());
+        var committed = appended.times.headMap(applied.index(), true);
+        committed.forEach((index, time) -> {
+            var seen = appended.trueMillis.ceilingEntry(index);
+            if (seen != null) {
+                latestMillis = Math.max(latestMillis, time.millis());
+                check(new Stamp(applied.term(), seen.getValue(), time.atLeast(latestMillis)));
+            }
+        });
+        committed.clear();
+        appended.trueMillis.headMap(applied.index()).clear();
+        checkedIndex = applied.index();
+    }
+
+    private void check(Stamp end) {
+        // Right clocks differ from each other, and a monotonic clock drifts away from them.
+        double errorMillis = wallErrorMillisMax + 2 * clockDrift * (end.trueMillis - startMillis) + SLACK_MILLIS;
+        for (Stamp start : starts) {
+            long passedMillis = end.trueMillis - start.trueMillis;
+            long delayMillis = longestDelayMillis(start.time, end.time.millis());
+            if (delayMillis > passedMillis * (1 + CORRECTION) + errorMillis) {
+                throw new AssertionError("a deadline ends early: a delay of " + delayMillis + " ms that began in term "
+                        + start.term + " is over after " + passedMillis + " ms, in term " + end.term);
+            }
+        }
+        if (starts.isEmpty()
+                || starts.getLast().term != end.term
+                || end.trueMillis - starts.getLast().trueMillis >= SAMPLE_MILLIS) {
+            starts.add(end);
+        }
+    }
+
+    /// Returns the longest delay that began at `start` and is over at the cluster's time `nowMillis`.
+    private static long longestDelayMillis(EntryTime start, long nowMillis) {
+        long delayMillis = nowMillis - start.millis();
+        return start.after(delayMillis) <= nowMillis
+                ? delayMillis
+                : Math.max(start.stepAtMillis() - 1 - start.millis(), delayMillis - start.stepMillis());
+    }
+}
