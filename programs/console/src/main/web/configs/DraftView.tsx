@@ -2,6 +2,7 @@ import { api, type ConfigDraft, type ConfigNamespace, type NamespaceDescription 
 import { visible } from '../api/bytes';
 import { DiffView } from '../keys/DiffView';
 import { t } from '../text';
+import type { PendingRelease } from './ConfirmRelease';
 import { NoteLine } from './NoteLine';
 
 /** The draft of a namespace, compared with the current release, and what reviewers decided. */
@@ -9,13 +10,18 @@ export function DraftView(props: {
   namespace: ConfigNamespace;
   of: ConfigDraft;
   description: NamespaceDescription;
+  confirm: (release: PendingRelease) => void;
   change: (request: Promise<unknown>) => void;
 }) {
   const { namespace, of, description, change } = props;
   const { draft } = of;
   const { approvals } = description.settings;
   const review = (approve: boolean): void => change(api.configs.reviewDraft({ namespace, draft, approve }));
-  const release = (): void => change(api.configs.releaseDraft({ namespace, draft, reason: of.note.reason }));
+  const release = (): void => props.confirm({
+    title: t('configs.confirmAll'),
+    file: of.file,
+    send: () => change(api.configs.releaseDraft({ namespace, draft, reason: of.note.reason })),
+  });
   const remove = (): void => change(api.configs.deleteDraft({ namespace, draft }));
   return (
     <div data-test="draft">

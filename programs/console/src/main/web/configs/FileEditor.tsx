@@ -5,6 +5,7 @@ import {
 } from '#api';
 import { reason } from '../api/gateway';
 import { t } from '../text';
+import type { PendingRelease } from './ConfirmRelease';
 
 const PERCENT = 10;
 
@@ -12,6 +13,7 @@ const PERCENT = 10;
 export function FileEditor(props: {
   namespace: ConfigNamespace;
   description: NamespaceDescription;
+  confirm: (release: PendingRelease) => void;
   done: () => void;
   cancel: () => void;
 }) {
@@ -52,6 +54,8 @@ export function FileEditor(props: {
       setFailure(reason(error));
     }
   }
+  const confirm = (title: string, request: () => Promise<ConfigChangeResponse>): void =>
+    props.confirm({ title, file, send: () => void run(request()) });
   return (
     <form onSubmit={(event) => event.preventDefault()} data-test="config-editor">
       {merged && (
@@ -76,7 +80,7 @@ export function FileEditor(props: {
         <button type="button" onClick={() => void run(saveDraft())}>
           {t('configs.saveDraft')}
         </button>
-        <button type="button" onClick={() => void run(publish())}>
+        <button type="button" onClick={() => confirm(t('configs.confirmAll'), publish)}>
           {t('configs.publish')}
         </button>
       </div>
@@ -91,7 +95,7 @@ export function FileEditor(props: {
             onInput={(event) => setPercent(event.currentTarget.valueAsNumber)}
           />
         </label>
-        <button type="button" onClick={() => void run(startCanary())}>
+        <button type="button" onClick={() => confirm(t('configs.confirmShare', { percent }), startCanary)}>
           {t('configs.startCanary')}
         </button>
       </div>

@@ -6,6 +6,7 @@ import {
 import { visible } from '../api/bytes';
 import { reason } from '../api/gateway';
 import { t } from '../text';
+import { ConfirmRelease, type PendingRelease } from './ConfirmRelease';
 import { DraftView } from './DraftView';
 import { FileEditor } from './FileEditor';
 import { NoteLine } from './NoteLine';
@@ -96,6 +97,7 @@ export function NamespaceView(props: { namespace: ConfigNamespace }) {
   const [found, setFound] = useState<NamespaceDescription | null>(null);
   const [failure, setFailure] = useState('');
   const [isEdited, setEdited] = useState(false);
+  const [pending, setPending] = useState<PendingRelease | null>(null);
 
   async function load(isOver: () => boolean): Promise<void> {
     try {
@@ -110,6 +112,11 @@ export function NamespaceView(props: { namespace: ConfigNamespace }) {
   /** Runs a change, and shows its result. */
   function change(request: Promise<unknown>): void {
     void request.then(() => load(() => false)).catch((error: unknown) => setFailure(reason(error)));
+  }
+  function end(canary: ConfigCanary, promote: boolean): void {
+    const send = (): void => change(api.configs.endCanary({ namespace, name: canary.name, promote }));
+    if (promote) setPending({ title: t('configs.confirmAll'), file: canary.release.file, send });
+    else send();
   }
   useEffect(() => {
     let over = false;
@@ -148,6 +155,7 @@ export function NamespaceView(props: { namespace: ConfigNamespace }) {
         <FileEditor
           namespace={namespace}
           description={found}
+          confirm={setPending}
           done={() => {
             setEdited(false);
             void load(() => false);
@@ -162,18 +170,20 @@ export function NamespaceView(props: { namespace: ConfigNamespace }) {
         </>
       )}
       {found?.draft && (
-        <DraftView namespace={namespace} of={found.draft} description={found} change={change} />
+        <DraftView namespace={namespace} of={found.draft} description={found} confirm={setPending} change={change} />
       )}
-      {found?.canaries.map((each) => (
-        <CanaryLine
-          key={each.name}
-          of={each}
-          end={(promote) => change(api.configs.endCanary({ namespace, name: each.name, promote }))}
-        />
-      ))}
+      {found?.canaries.map((each) => <CanaryLine key={each.name} of={each} end={(promote) => end(each, promote)} />)}
       {found && <h3>{t('configs.clients')}</h3>}
       {found && <Clients of={found.reports} />}
-      {release && <ReleaseHistory namespace={namespace} current={release} change={change} />}
+      {release && <ReleaseHistory namespace={namespace} current={release} confirm={setPending} change={change} />}
+      {pending && (
+        <ConfirmRelease
+          namespace={namespace}
+          currentText={release?.file.text ?? ''}
+          of={pending}
+          close={() => setPending(null)}
+        />
+      )}
     </section>
   );
 }

@@ -3,6 +3,7 @@ import { api, type ConfigNamespace, type ConfigRelease } from '#api';
 import { reason } from '../api/gateway';
 import { DiffView } from '../keys/DiffView';
 import { t } from '../text';
+import type { PendingRelease } from './ConfirmRelease';
 import { NoteLine } from './NoteLine';
 
 const SHOWN = 20;
@@ -11,6 +12,7 @@ const SHOWN = 20;
 export function ReleaseHistory(props: {
   namespace: ConfigNamespace;
   current: ConfigRelease;
+  confirm: (release: PendingRelease) => void;
   change: (request: Promise<unknown>) => void;
 }) {
   const { namespace, current } = props;
@@ -26,7 +28,11 @@ export function ReleaseHistory(props: {
       over = true;
     };
   }, [current.release]);
-  const rollBack = (release: number): void => props.change(api.configs.rollback({ configs: [{ namespace, release }] }));
+  const rollBack = ({ release, file }: ConfigRelease): void => props.confirm({
+    title: t('configs.confirmRollback', { release }),
+    file,
+    send: () => props.change(api.configs.rollback({ configs: [{ namespace, release }] })),
+  });
   return (
     <div data-test="releases">
       <h3>{t('configs.history')}</h3>
@@ -38,7 +44,7 @@ export function ReleaseHistory(props: {
             {t('configs.compare')}
           </button>{' '}
           {each.release !== current.release && each.kind !== 'CANARY' && each.kind !== 'REMOVAL' && (
-            <button type="button" class="link" onClick={() => rollBack(each.release)}>
+            <button type="button" class="link" onClick={() => rollBack(each)}>
               {t('configs.rollback')}
             </button>
           )}

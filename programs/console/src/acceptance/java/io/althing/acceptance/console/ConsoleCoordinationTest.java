@@ -19,6 +19,7 @@ import io.althing.api.v1.ChangeCounterRequest;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.ConfigClient;
 import io.althing.api.v1.ConfigFile;
+import io.althing.api.v1.ConfigFormat;
 import io.althing.api.v1.ConfigNamespace;
 import io.althing.api.v1.ConfigSource;
 import io.althing.api.v1.ConfigStatus;
@@ -428,10 +429,14 @@ class ConsoleCoordinationTest {
     }
 
     private static long publish(ConfigNamespace namespace, String text) {
+        return publish(namespace, ConfigFile.newBuilder().setText(text));
+    }
+
+    private static long publish(ConfigNamespace namespace, ConfigFile.Builder file) {
         var request = PublishConfigRequest.newBuilder()
                 .addConfigs(PublishedConfig.newBuilder()
                         .setNamespace(namespace)
-                        .setFile(ConfigFile.newBuilder().setText(text)))
+                        .setFile(file))
                 .build();
         long[] revision = {0};
         Polling.await("configuration is served", () -> {
@@ -473,6 +478,7 @@ class ConsoleCoordinationTest {
             assertThat(draft).containsText("timeout=2");
             draft.getByText("Release", new Locator.GetByTextOptions().setExact(true))
                     .click();
+            button(page, "Confirm").click();
             assertThat(draft).hasCount(0);
             assertThat(text).containsText("timeout=2");
 
@@ -480,6 +486,7 @@ class ConsoleCoordinationTest {
             button(page, "Edit").click();
             editor.locator("textarea").fill("timeout=none\n");
             editor.getByText("Release to these").click();
+            button(page, "Confirm").click();
             Locator canary = page.locator("[data-canary=canary]");
             assertThat(canary).isVisible();
             ConfigsGrpc.newBlockingStub(channel).report(refusal(namespace, session("orders-1")));
@@ -489,7 +496,41 @@ class ConsoleCoordinationTest {
             page.locator("[data-release='" + first + "']")
                     .getByText("Roll back to this")
                     .click();
+            button(page, "Confirm").click();
             assertThat(text).containsText("size=5");
+        }
+    }
+
+    @Test
+    void aSyntaxErrorIsShownWithTheDifferenceBeforeClientsGetIt() throws IOException {
+        var namespace = ConfigNamespace.newBuilder()
+                .setApplication("gateway")
+                .setName("ports")
+                .build();
+        publish(namespace, ConfigFile.newBuilder().setFormat(ConfigFormat.YAML).setText("port: 80\n"));
+        var request = DescribeNamespaceRequest.newBuilder().setNamespace(namespace).build();
+        try (Page page = open(1, "configs")) {
+            page.locator("[data-namespace='default/gateway/default/default/ports']")
+                    .getByRole(AriaRole.BUTTON)
+                    .click();
+            button(page, "Edit").click();
+            Locator editor = page.locator("[data-test=config-editor]");
+            editor.locator("textarea").fill("port: [8080\n");
+            editor.getByText("Release", new Locator.GetByTextOptions().setExact(true))
+                    .click();
+
+            Locator dialog = page.getByRole(AriaRole.DIALOG);
+            assertThat(dialog.getByRole(AriaRole.ALERT)).containsText("not valid YAML in line 2");
+            assertThat(dialog.locator(".removed")).containsText("port: 80");
+            assertThat(dialog.locator(".added")).containsText("port: [8080");
+            assertThat(button(page, "Confirm")).isDisabled();
+            var released = ConfigsGrpc.newBlockingStub(channel).describe(request).getRelease();
+            assertThat(released.getFile().getText()).isEqualTo("port: 80\n");
+            ConsoleBrowser.picture(page, "release-with-error");
+
+            dialog.getByRole(AriaRole.CHECKBOX).check();
+            button(page, "Confirm").click();
+            assertThat(page.locator("[data-test=config-text]")).containsText("port: [8080");
         }
     }
 
@@ -520,6 +561,7 @@ class ConsoleCoordinationTest {
             button(page, "Edit").click();
             editor.getByText("Release", new Locator.GetByTextOptions().setExact(true))
                     .click();
+            button(page, "Confirm").click();
             assertThat(editor.getByRole(AriaRole.ALERT)).containsText("was changed by another client");
         }
         browser.errors.removeIf(error -> error.contains("status of 400"));
