@@ -434,9 +434,7 @@ class ConsoleCoordinationTest {
 
     private static long publish(ConfigNamespace namespace, ConfigFile.Builder file) {
         var request = PublishConfigRequest.newBuilder()
-                .addConfigs(PublishedConfig.newBuilder()
-                        .setNamespace(namespace)
-                        .setFile(file))
+                .addConfigs(PublishedConfig.newBuilder().setNamespace(namespace).setFile(file))
                 .build();
         long[] revision = {0};
         Polling.await("configuration is served", () -> {
@@ -508,7 +506,8 @@ class ConsoleCoordinationTest {
                 .setName("ports")
                 .build();
         publish(namespace, ConfigFile.newBuilder().setFormat(ConfigFormat.YAML).setText("port: 80\n"));
-        var request = DescribeNamespaceRequest.newBuilder().setNamespace(namespace).build();
+        var request =
+                DescribeNamespaceRequest.newBuilder().setNamespace(namespace).build();
         try (Page page = open(1, "configs")) {
             page.locator("[data-namespace='default/gateway/default/default/ports']")
                     .getByRole(AriaRole.BUTTON)
@@ -524,7 +523,8 @@ class ConsoleCoordinationTest {
             assertThat(dialog.locator(".removed")).containsText("port: 80");
             assertThat(dialog.locator(".added")).containsText("port: [8080");
             assertThat(button(page, "Confirm")).isDisabled();
-            var released = ConfigsGrpc.newBlockingStub(channel).describe(request).getRelease();
+            var released =
+                    ConfigsGrpc.newBlockingStub(channel).describe(request).getRelease();
             assertThat(released.getFile().getText()).isEqualTo("port: 80\n");
             ConsoleBrowser.picture(page, "release-with-error");
 

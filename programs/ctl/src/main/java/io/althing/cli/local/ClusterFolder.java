@@ -1,16 +1,12 @@
 package io.althing.cli.local;
 
+import io.althing.cli.terminal.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,13 +59,7 @@ public record ClusterFolder(Path path) {
     Path secretKeys() throws IOException {
         Path file = path.resolve(SECRET_KEYS);
         if (!Files.exists(file)) {
-            byte[] key = new byte[32];
-            new SecureRandom().nextBytes(key);
-            // A temporary file has those permissions from the start.
-            Path next = Files.createTempFile(path, SECRET_KEYS, "");
-            String line =
-                    LocalDate.now(ZoneOffset.UTC) + " " + Base64.getEncoder().encodeToString(key) + "\n";
-            Files.move(Files.writeString(next, line, StandardOpenOption.SYNC), file);
+            PrivateFiles.write(file, MasterKeyFile.withNewKey());
         }
         return file;
     }

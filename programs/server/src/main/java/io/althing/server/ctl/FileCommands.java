@@ -22,6 +22,10 @@ public final class FileCommands {
     public static List<Subcommand> commands(Supplier<ServeFlagParser> serveFlagParser, Terminal terminal) {
         return List.of(
                 Subcommand.of(
+                        "init",
+                        () -> InitCommand.of(terminal),
+                        "Write the settings, certificates and master key for a new cluster on these hosts."),
+                Subcommand.of(
                         "snapshot",
                         () -> CommandGroup.of(
                                 new SnapshotSaveCommand(terminal),
