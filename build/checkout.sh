@@ -27,6 +27,7 @@ commands_of_checkout() {
   test --only CLASS[#METHOD]                 one test class
   test --coverage                            also report which lines the tests execute
   format                                     format the Java code
+  screenshots                                renew the screenshots in docs/images; needs Chromium
   outdated                                   list the libraries and Maven plugins that have a newer release
   bench [--peers etcd,zookeeper] [...]       compare with the replaced systems, or measure a running cluster
   sim --seeds N | --seed S [--trace]         run simulated clusters with injected faults
@@ -186,6 +187,18 @@ format() {
     cd "$root" && maven -B -q -N spotless:apply
 }
 
+# The browser tests take more screenshots than the docs show. Only those that the docs have are replaced.
+screenshots() {
+    [ $# -eq 0 ] || misused "screenshots does not know '$1'."
+    taken=$root/target/screenshots
+    rm -rf "$taken"
+    (run_tests programs/console/src/acceptance --all -Dalthing.effort=1 "-Dconsole.pictures=$taken") || exit
+    for picture in "$root"/docs/images/console-*.png; do
+        cp "$taken/${picture##*/}" "$picture" || fail "no test has taken ${picture##*/}."
+    done
+    echo "Renewed the screenshots in docs/images. All of them are in $taken."
+}
+
 outdated() {
     [ $# -eq 0 ] || misused "outdated does not know '$1'."
     find_jdk
@@ -302,6 +315,7 @@ run_in_checkout() {
         install) install_artifacts "$@" ;;
         test) run_tests "$@" ;;
         format) format "$@" ;;
+        screenshots) screenshots "$@" ;;
         outdated) outdated "$@" ;;
         bench) bench "$@" ;;
         sim) sim "$@" ;;

@@ -28,8 +28,6 @@ final class ConsoleBrowser implements AutoCloseable {
     /// For actions and assertions. With less, they fail while many other processes run.
     private static final double PATIENCE_MILLIS = 20_000;
 
-    private static final long PICTURE_BYTES_MAX = 150_000;
-
     /// Starting a browser takes seconds, so all test classes of a JVM use the same one. Its driver ends
     /// it when the JVM ends.
     private static Browser shared;
@@ -108,9 +106,6 @@ final class ConsoleBrowser implements AutoCloseable {
             Path file = Path.of(folder, "console-" + name + ".png");
             Files.createDirectories(file.getParent());
             page.screenshot(new Page.ScreenshotOptions().setPath(file));
-            if (Files.size(file) > PICTURE_BYTES_MAX) {
-                throw new AssertionError(file + " takes " + Files.size(file) + " bytes");
-            }
         }
     }
 

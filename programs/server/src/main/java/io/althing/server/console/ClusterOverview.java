@@ -228,7 +228,8 @@ public final class ClusterOverview implements AutoCloseable {
             if (told.isJsonObject()) {
                 return told.getAsJsonObject();
             }
-            throw new IOException("its status is not a JSON object");
+            // A member sends an empty response until its start is complete.
+            throw new IOException(told.isJsonNull() ? "it is still starting" : "its status is not a JSON object");
         } catch (JsonParseException e) {
             throw new IOException("its status is not valid JSON", e);
         }

@@ -40,8 +40,9 @@ class ProductionPageTest {
 
             ```console
             $ ! ./althing ctl get greeting
-            $ echo 'password={althing-encrypt}opensesame{/althing-encrypt}' | ./althing ctl config publish --app a --user root -
-            $ ./althing ctl config export --app a --user root exported && grep -r 'password=' exported
+            $ echo 'password={althing-encrypt}sesame{/althing-encrypt}' >a.properties
+            $ ./althing ctl config publish --app a --user root a.properties
+            $ ./althing ctl config export --user root exported && grep -r password= exported
             password={cipher:…
             $ until ./althing ctl backup verify --from backups; do sleep 1; done
             All hashes match.
