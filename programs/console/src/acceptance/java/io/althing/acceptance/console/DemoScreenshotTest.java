@@ -1,0 +1,47 @@
+package io.althing.acceptance.console;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.LocatorAssertions;
+import io.althing.testkit.process.ChildProgram;
+import io.althing.testkit.process.RunningProgram;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Takes the README's screenshot for `./althing screenshots`: the console's first page while the demo
+/// runs, after its leader was killed and has returned.
+@Tag("thorough")
+@EnabledIfSystemProperty(named = "console.pictures", matches = ".+")
+class DemoScreenshotTest {
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+
+    @Test
+    void theFirstPageShowsAFailover(@TempDir Path folder) throws IOException {
+        ChildProgram command = ChildProgram.of(
+                        Path.of("../../althing").toAbsolutePath(), "demo", "--seconds", "95", "--kill-every", "50")
+                .environment("XDG_STATE_HOME", folder.toString())
+                .in(folder)
+                .limit(LIMIT);
+        try (ConsoleBrowser browser = ConsoleBrowser.open();
+                RunningProgram demo = command.start()) {
+            demo.awaitOutput("Killed the leader");
+            // The console of the killed member is down.
+            int port = demo.output().contains("Killed the leader m1") ? 22379 : 2379;
+            Page page = browser.page("http://127.0.0.1:" + port + "/ui/");
+            page.setViewportSize(1280, 960);
+            var patiently = new LocatorAssertions.ContainsTextOptions().setTimeout(60_000);
+            assertThat(page.locator("main")).containsText("as the leader at", patiently);
+            assertThat(page.locator("main")).not().containsText("does not respond", patiently);
+
+            ConsoleBrowser.picture(page, "overview");
+
+            demo.awaitResult().orThrow();
+        }
+    }
+}
