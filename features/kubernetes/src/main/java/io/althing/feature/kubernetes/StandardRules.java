@@ -1,5 +1,10 @@
 package io.althing.feature.kubernetes;
 
+import io.althing.feature.kubernetes.admission.LimitRanges;
+import io.althing.feature.kubernetes.admission.PodSecurity;
+import io.althing.feature.kubernetes.admission.SignerPermissions;
+import io.althing.feature.kubernetes.admission.UnenforcedRules;
+import io.althing.feature.kubernetes.admission.ViolationLog;
 import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.builtin.BuiltinResources;
 import io.althing.feature.kubernetes.builtin.PodPriorities;
@@ -9,6 +14,7 @@ import io.althing.feature.kubernetes.rbac.DefaultRoles;
 import io.althing.feature.kubernetes.rbac.RbacAdmission;
 import io.althing.feature.kubernetes.service.storage.ObjectRules;
 import io.althing.feature.kubernetes.webhook.IgnoredFailures;
+import io.althing.feature.kubernetes.webhook.PolicyAdmission;
 import io.althing.feature.kubernetes.webhook.WebhookAdmission;
 import io.althing.feature.kubernetes.webhook.WebhookClient;
 import io.althing.feature.kubernetes.webhook.WebhookTransport;
@@ -27,12 +33,18 @@ public final class StandardRules {
         var builtIn = new ArrayList<>(BuiltinResources.all());
         builtIn.add(custom.definitions());
         var authorization = new Authorization(() -> member.store().auth(), local);
+        var violations = new ViolationLog();
         return new ObjectRules(
                 builtIn,
                 custom::definedBy,
                 List.of(
                         new PodPriorities(local),
                         new RbacAdmission(authorization),
+                        new SignerPermissions(authorization),
+                        new PodSecurity(local, violations),
+                        new LimitRanges(local),
+                        new PolicyAdmission(local, violations),
+                        new UnenforcedRules(),
                         new WebhookAdmission(webhooks, local, ignored)),
                 DefaultRoles::all);
     }

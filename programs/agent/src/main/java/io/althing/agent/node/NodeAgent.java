@@ -49,6 +49,7 @@ public final class NodeAgent implements AutoCloseable {
     private final AtomicBoolean areRoutesStale = new AtomicBoolean();
     private final WatchedObjects services;
     private final WatchedObjects slices;
+    private final WatchedObjects policies;
     private final WatchedObjects ownPods;
     private final Thread beats = Thread.ofVirtual().unstarted(this::beat);
     private final Thread routing = Thread.ofVirtual().unstarted(this::route);
@@ -71,6 +72,7 @@ public final class NodeAgent implements AutoCloseable {
         this.proxy = new ServiceProxy(options.name(), options.address(), events);
         this.services = new WatchedObjects(api, ApiResource.SERVICES, "", this::routesChanged);
         this.slices = new WatchedObjects(api, ApiResource.ENDPOINT_SLICES, "", this::routesChanged);
+        this.policies = new WatchedObjects(api, ApiResource.NETWORK_POLICIES, "", this::podsChanged);
         this.ownPods = new WatchedObjects(api, ApiResource.PODS, "spec.nodeName=" + options.name(), this::podsChanged);
         ContainerRuntime runtime = new ProcessRuntime(directory.path().resolve("processes"), options.searchPath());
         var host = new PodHost(
@@ -81,6 +83,8 @@ public final class NodeAgent implements AutoCloseable {
                 new PortPool(options.firstPodPort(), options.lastPodPort()),
                 api::find,
                 () -> services.current().values(),
+                () -> policies.current().values(),
+                options.ignoredProtections(),
                 events,
                 proxy::drain,
                 BACK_OFF,
@@ -158,6 +162,7 @@ public final class NodeAgent implements AutoCloseable {
     private void registered() {
         services.start();
         slices.start();
+        policies.start();
         services.awaitList(REFRESH_INTERVAL);
         ownPods.start();
         LOG.log(
@@ -170,8 +175,12 @@ public final class NodeAgent implements AutoCloseable {
                         : "it runs no pods without --enable-commands");
     }
 
-    private void podsChanged() {
-        pods.update(ownPods.current());
+    /// No pod starts before the node knows which NetworkPolicies select it. Two watches call this, and
+    /// the lock keeps an older copy of the pods from overtaking a newer one.
+    private synchronized void podsChanged() {
+        if (policies.isListed() && ownPods.isListed()) {
+            pods.update(ownPods.current());
+        }
     }
 
     private void routesChanged() {
@@ -209,6 +218,7 @@ public final class NodeAgent implements AutoCloseable {
             ownPods.close();
             services.close();
             slices.close();
+            policies.close();
             events.close();
             api.close();
             logs.close();

@@ -8,10 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.UUID;
 
-/// The data directory of a node, locked for one agent. Only its owner can read it, as volumes have
+/// The data directory of a node, locked for one agent. Only its owner can list it, as volumes have
 /// Secrets.
 record NodeDirectory(Path path, String id, FileChannel lock) implements AutoCloseable {
     static NodeDirectory open(Path given) throws IOException {
@@ -25,7 +24,8 @@ record NodeDirectory(Path path, String id, FileChannel lock) implements AutoClos
             if (!isLocked(lock)) {
                 throw new IOException("another agent uses " + path + ": choose another --data-dir");
             }
-            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+            // A root agent can run pods as other users, who must reach the directories of their pods.
+            PodFiles.setMode(path, PodFiles.ownerOf(path) == 0 ? "rwx--x--x" : "rwx------");
             if (!Files.exists(idFile)) {
                 PodFiles.replace(idFile, UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8));
             }

@@ -1,6 +1,7 @@
 package io.althing.agent.node;
 
 import io.althing.agent.flags.AgentFlags;
+import io.althing.agent.node.pod.MissingProtections;
 import io.althing.feature.kubernetes.object.Quantity;
 import java.net.InetAddress;
 import java.net.URI;
@@ -30,6 +31,7 @@ public record NodeOptions(
         @Nullable Path tokenFile,
         @Nullable Path authorityFile,
         boolean runsCommands,
+        Set<String> ignoredProtections,
         InetAddress address,
         Map<String, String> labels,
         List<MatchResult> taints,
@@ -47,6 +49,9 @@ public record NodeOptions(
                                      https://10.0.0.1:6443
               --enable-commands      run the commands of pods: each user who may create a pod can then run any
                                      command as the user of the agent. Without it, the node only serves Services
+              --ignore-protections NAME,...
+                                     run pods although they ask for these protections, which the node cannot
+                                     enforce, for example limits,seccompProfile; default: such pods do not start
               --name NAME            the name of the Node; by default the host name
               --address IP           where other machines reach pods, node ports and logs; default: 127.0.0.1
               --labels KEY=VALUE,... labels of the Node
@@ -85,6 +90,7 @@ public record NodeOptions(
                 flags.file("token-file"),
                 flags.file("cacert"),
                 flags.isSet(COMMANDS),
+                Set.copyOf(flags.words("ignore-protections")),
                 address(flags.value("address", "127.0.0.1")),
                 pairs(flags, "labels"),
                 flags.words("taints").stream().map(NodeOptions::taint).toList(),
@@ -97,6 +103,10 @@ public record NodeOptions(
                 environment.getOrDefault("PATH", "/usr/local/bin:/usr/bin:/bin") + ":"
                         + Path.of(System.getProperty("java.home"), "bin"));
         flags.end();
+        if (!MissingProtections.NAMES.containsAll(options.ignoredProtections)) {
+            throw new IllegalArgumentException(
+                    "--ignore-protections accepts only " + String.join(",", MissingProtections.NAMES));
+        }
         if (!options.capacity.values().stream()
                 .allMatch(amount -> Quantity.parse(amount).isPresent())) {
             throw new IllegalArgumentException("--capacity needs amounts such as cpu=2,memory=4Gi,pods=20");

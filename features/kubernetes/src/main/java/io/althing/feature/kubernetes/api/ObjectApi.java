@@ -13,11 +13,17 @@ import java.util.concurrent.CompletableFuture;
 /// the cause of a `CompletionException`. Arguments and results are never changed. A namespace is empty for a kind
 /// without namespaces, and in lists and watches for all namespaces.
 public interface ObjectApi {
+    /// The status code with which [PatchType#MIGRATE] fails if the storage version cannot hold all data.
+    int WOULD_LOSE_DATA = 412;
+
     enum PatchType {
         JSON,
         MERGE,
         STRATEGIC,
-        APPLY
+        APPLY,
+
+        /// Changes nothing, and stores the object in the storage version. Only controllers use it.
+        MIGRATE
     }
 
     /// @param isCreated whether the object did not exist before

@@ -135,6 +135,8 @@ record BuiltinResource(ApiResource type, List<String> shortNames, List<String> c
     public void prepare(ObjectWrite write, ObjectNode object) {
         if (write.subresource().isEmpty()) {
             PreparedFields.set(write, object);
+        } else if (type.equals(ApiResource.SIGNING_REQUESTS) && write.old() instanceof ObjectNode old) {
+            SigningRequests.prepare(write, old, object);
         }
     }
 
@@ -153,7 +155,9 @@ record BuiltinResource(ApiResource type, List<String> shortNames, List<String> c
     @Override
     public List<FieldError> validate(ObjectWrite write, ObjectNode object) {
         if (!write.subresource().isEmpty() && !write.subresource().equals("scale")) {
-            return List.of();
+            return type.equals(ApiResource.SIGNING_REQUESTS) && write.old() instanceof ObjectNode old
+                    ? SigningRequests.errors(write, old, object)
+                    : List.of();
         }
         List<FieldError> errors = type.kind().endsWith("WebhookConfiguration")
                 ? WebhookConfigurations.validate(object)

@@ -24,7 +24,7 @@ public final class CelProgram {
     private final int variablesMax;
     private final Set<String> usedNames;
 
-    /// @param result `Boolean` or `String`
+    /// @param result `Boolean`, `String`, or `Object` for any type
     /// @throws CelException if the text is not valid, or uses what is not declared
     /// @throws ProgramException if a regular expression is not valid, or the steps are used up
     public CelProgram(String text, Class<?> result, List<Variable> declared, Steps steps) {
@@ -47,13 +47,15 @@ public final class CelProgram {
         return usedNames.contains(variable);
     }
 
-    /// @param values in the order of the variables
+    /// @param values in the order of the variables: JSON trees, or maps of earlier results
     /// @throws CelException if the expression has no value, as for an absent field
     /// @throws ProgramException if the steps are used up
-    public <T> T evaluate(Class<T> result, Steps steps, JsonNode... values) {
+    public <T> T evaluate(Class<T> result, Steps steps, Object... values) {
         Object[] variables = new Object[variablesMax];
         for (int i = 0; i < values.length; i++) {
-            Object value = JsonValues.of(values[i], declared.get(i).schema(), steps);
+            Object value = values[i] instanceof JsonNode tree
+                    ? JsonValues.of(tree, declared.get(i).schema(), steps)
+                    : values[i];
             variables[i] = declared.get(i).isOptional()
                     ? Optional.of(value).filter(each -> each != CelValues.Null.NULL)
                     : value;

@@ -41,6 +41,8 @@ public final class DefinitionReconciler implements ObjectReconciler {
     /// the others.
     private final Map<ObjectKey, ObjectKey> cursors = new TreeMap<>();
 
+    private record Failure(String message, boolean wouldLoseData) {}
+
     private DefinitionReconciler(ReconcilerContext context) {
         this.context = context;
     }
@@ -127,7 +129,7 @@ public final class DefinitionReconciler implements ObjectReconciler {
                         definition,
                         "Terminating",
                         failure.isEmpty() ? "InstanceDeletionInProgress" : "InstanceDeletionFailed",
-                        failure.orElse("CustomResource deletion is in progress")));
+                        failure.map(Failure::message).orElse("CustomResource deletion is in progress")));
     }
 
     private CompletionStage<?> migrate(ObjectKey key, ObjectNode definition) {
@@ -150,7 +152,6 @@ public final class DefinitionReconciler implements ObjectReconciler {
         if (served == null) {
             return report(definition, MIGRATING, "Failing", progress + "; no version is served");
         }
-        // A write stores the object in the storage version, even if it changes nothing.
         return nextBatch(
                         key,
                         pending,
@@ -159,18 +160,19 @@ public final class DefinitionReconciler implements ObjectReconciler {
                                         served,
                                         each.namespace(),
                                         each.name(),
-                                        ObjectApi.PatchType.MERGE,
+                                        ObjectApi.PatchType.MIGRATE,
                                         ObjectJson.object(),
                                         context.options()))
                 .thenCompose(failure -> report(
                         definition,
                         MIGRATING,
-                        failure.isEmpty() ? "InProgress" : "Failing",
-                        progress + failure.map(each -> "; " + each).orElse("")));
+                        failure.map(each -> each.wouldLoseData ? "WouldLoseData" : "Failing")
+                                .orElse("InProgress"),
+                        progress + failure.map(each -> "; " + each.message).orElse("")));
     }
 
     /// Writes some of the objects, and asks for the next pass. Returns the first failure.
-    private CompletableFuture<Optional<String>> nextBatch(
+    private CompletableFuture<Optional<Failure>> nextBatch(
             ObjectKey key, List<ObjectKey> pending, Function<ObjectKey, CompletableFuture<?>> write) {
         ObjectKey after = cursors.remove(key);
         List<ObjectKey> rest = pending.stream()
@@ -181,17 +183,23 @@ public final class DefinitionReconciler implements ObjectReconciler {
         if (rest.size() > BATCH) {
             cursors.put(key, batch.getLast());
         }
-        List<CompletableFuture<Optional<String>>> writes = batch.stream()
+        List<CompletableFuture<Optional<Failure>>> writes = batch.stream()
                 .map(each -> write.apply(each)
                         .handle((_, failure) -> failure == null || WriteFailures.isRace(failure)
-                                ? Optional.<String>empty()
-                                : Optional.of(nameOf(each) + ": " + WriteFailures.message(failure))))
+                                ? Optional.<Failure>empty()
+                                : Optional.of(new Failure(
+                                        nameOf(each) + ": " + WriteFailures.message(failure),
+                                        WriteFailures.code(failure) == ObjectApi.WOULD_LOSE_DATA))))
                 .toList();
         return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)).thenApply(_ -> {
-            Optional<String> failure = writes.stream()
+            Optional<Failure> failure = writes.stream()
                     .flatMap(each -> each.getNow(Optional.empty()).stream())
                     .findFirst();
-            context.enqueueAfter(key, failure.isPresent() && rest.size() <= BATCH ? RETRY_MILLIS : 10);
+            if (failure.filter(Failure::wouldLoseData).isPresent()) {
+                // This lasts until a user acts. Going on would rewrite the condition for ever.
+                cursors.remove(key);
+            }
+            context.enqueueAfter(key, failure.isPresent() && !cursors.containsKey(key) ? RETRY_MILLIS : 10);
             return failure;
         });
     }

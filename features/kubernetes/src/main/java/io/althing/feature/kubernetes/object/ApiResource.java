@@ -23,6 +23,10 @@ public record ApiResource(String group, String version, String plural, String ki
     public static final ApiResource LEASES = new ApiResource("coordination.k8s.io", "v1", "leases", "Lease", true);
     public static final ApiResource ENDPOINT_SLICES =
             new ApiResource("discovery.k8s.io", "v1", "endpointslices", "EndpointSlice", true);
+    public static final ApiResource NETWORK_POLICIES =
+            new ApiResource("networking.k8s.io", "v1", "networkpolicies", "NetworkPolicy", true);
+    public static final ApiResource SIGNING_REQUESTS = new ApiResource(
+            "certificates.k8s.io", "v1", "certificatesigningrequests", "CertificateSigningRequest", false);
     public static final ApiResource DEFINITIONS = new ApiResource(
             "apiextensions.k8s.io", "v1", "customresourcedefinitions", "CustomResourceDefinition", false);
 

@@ -108,6 +108,7 @@ public final class DefaultRoles {
                 rule("create update patch", "", "events"),
                 rule("get", "", "configmaps secrets"),
                 rule(READ, "", "services"),
+                rule(READ, "networking.k8s.io", "networkpolicies"),
                 rule(READ, "discovery.k8s.io", "endpointslices"),
                 rule("get create update", "coordination.k8s.io", "leases"));
     }

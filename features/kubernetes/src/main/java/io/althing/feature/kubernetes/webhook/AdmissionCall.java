@@ -54,6 +54,12 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
         });
     }
 
+    /// Returns the `AdmissionRequest` without sending it.
+    CompletableFuture<ObjectNode> requestFor(ObjectNode object) {
+        return converted(write.old() == null ? List.of(object) : List.of(object, write.old()), wanted)
+                .thenApply(this::request);
+    }
+
     private CompletableFuture<List<ObjectNode>> converted(List<ObjectNode> objects, Resource target) {
         return !isOfKind() || wanted.type().equals(requested.type())
                 ? completedFuture(objects)

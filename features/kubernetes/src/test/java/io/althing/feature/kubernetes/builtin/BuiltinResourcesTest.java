@@ -31,13 +31,17 @@ class BuiltinResourcesTest {
 
     @Test
     void eachFieldWithoutEffectIsNamedByItsPath() {
-        String pod = "{securityContext: {runAsUser: 1}, volumes: [{name: v, nfs: {server: a, path: /a}}], "
+        String pod = "{securityContext: {runAsUser: 1, seLinuxOptions: {level: a}}, "
+                + "volumes: [{name: v, nfs: {server: a, path: /a}}], "
                 + "containers: [{name: a, image: a, resources: {limits: {cpu: 1}}}]}";
 
         assertThat(warnings("apps/v1", "Deployment", TEMPLATE.formatted(pod)))
                 .map(each -> each.substring("spec.template.spec.".length(), each.indexOf(':')))
                 .containsExactlyInAnyOrder(
-                        "securityContext", "volumes[0].nfs", "containers[0].image", "containers[0].resources.limits");
+                        "securityContext.seLinuxOptions",
+                        "volumes[0].nfs",
+                        "containers[0].image",
+                        "containers[0].resources.limits");
         assertThat(warnings("v1", "Service", "{ports: [{port: 1, protocol: UDP}]}"))
                 .containsExactly("spec.ports[0].protocol: the field is stored, but Althing does not act on it");
     }

@@ -48,6 +48,10 @@ public final class WatchedObjects implements AutoCloseable {
         wakeups.await(() -> isListed, timeout);
     }
 
+    public boolean isListed() {
+        return isListed;
+    }
+
     /// Returns the objects by their uid. Any thread.
     public Map<String, ObjectNode> current() {
         return new HashMap<>(objects);

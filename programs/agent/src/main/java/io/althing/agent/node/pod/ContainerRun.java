@@ -41,7 +41,13 @@ final class ContainerRun {
     int attend() {
         var _ = running.exit().thenRun(setup::changed);
         Thread.startVirtualThread(this::start);
-        setup.wakeups().await(this::isOver, Wakeups.FOREVER);
+        setup.wakeups().await(() -> isOver() || setup.refusal().isPresent(), Wakeups.FOREVER);
+        if (!isOver()) {
+            fail(
+                    container,
+                    "Stopping container " + worker.name() + ": "
+                            + setup.refusal().orElse("it lacked a protection"));
+        }
         if (!running.exit().isDone()) {
             worker.state().set("ready", false);
             worker.normal("Killing", failure.isEmpty() ? "Stopping container " + worker.name() : failure);

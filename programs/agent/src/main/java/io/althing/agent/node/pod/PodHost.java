@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -18,6 +19,8 @@ import java.util.function.Supplier;
 /// @param runsCommands false if pods must wait, and may change nothing on the machine
 /// @param allocatable the node's amounts of `cpu` and `memory`
 /// @param services all Services of the cluster
+/// @param networkPolicies all NetworkPolicies of the cluster
+/// @param ignoredProtections names from [MissingProtections#NAMES]
 /// @param backOff before the second restart of a container; it doubles with each further one
 /// @param refreshInterval between two reads of the ConfigMaps and Secrets of a pod
 public record PodHost(
@@ -28,6 +31,8 @@ public record PodHost(
         PortPool ports,
         ObjectSource objects,
         Supplier<Collection<ObjectNode>> services,
+        Supplier<Collection<ObjectNode>> networkPolicies,
+        Set<String> ignoredProtections,
         Consumer<NodeEvent> events,
         Draining draining,
         Duration backOff,

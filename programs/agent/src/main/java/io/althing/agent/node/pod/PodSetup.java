@@ -6,11 +6,12 @@ import io.althing.agent.node.api.Wakeups;
 import io.althing.agent.node.runtime.ContainerException;
 import io.althing.agent.node.runtime.ContainerSpec;
 import io.althing.agent.node.runtime.PodFiles;
+import io.althing.agent.node.runtime.Privileges;
 import io.althing.feature.kubernetes.object.Metadata;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -23,6 +24,7 @@ final class PodSetup {
     private final Wakeups wakeups = new Wakeups();
     private final AtomicLong changes = new AtomicLong();
     private volatile ObjectNode pod;
+    private volatile Optional<String> refusal = Optional.empty();
     private volatile Map<Integer, Integer> ports = Map.of();
 
     PodSetup(PodHost host, ObjectNode pod, Path directory) {
@@ -85,7 +87,26 @@ final class PodSetup {
         return changes.get();
     }
 
+    /// Returns why the pod must not run, as of the last [#checkProtections].
+    Optional<String> refusal() {
+        return refusal;
+    }
+
+    /// A NetworkPolicy can begin or cease to select a pod at any time.
+    synchronized void checkProtections() {
+        Optional<String> current =
+                MissingProtections.refusal(pod, host.networkPolicies().get(), host.ignoredProtections());
+        if (!current.equals(refusal)) {
+            refusal = current;
+            changed();
+        }
+    }
+
     ContainerSpec resolve(JsonNode container) throws ContainerException {
+        checkProtections();
+        if (refusal.orElse(null) instanceof String why) {
+            throw ContainerException.ofConfiguration(why);
+        }
         String name = container.path("name").asText();
         Path root = directory.resolve("roots").resolve(name);
         var environment = new ContainerEnvironment(this, container, root);
@@ -95,9 +116,7 @@ final class PodSetup {
                     .asText(environment.expand(mount.path("subPathExpr").asText("")));
             try {
                 Path source = PodFiles.below(volumes.pathOf(mount.path("name").asText()), subPath);
-                mounts.put(
-                        mount.path("mountPath").asText(),
-                        subPath.isEmpty() || Files.exists(source) ? source : Files.createDirectories(source));
+                mounts.put(mount.path("mountPath").asText(), source);
             } catch (IOException e) {
                 throw ContainerException.ofConfiguration(
                         "failed to prepare volumeMount " + mount.path("name") + ": " + e);
@@ -111,6 +130,7 @@ final class PodSetup {
                 environment.variables(),
                 container.path("workingDir").asText(""),
                 root,
-                mounts);
+                mounts,
+                Privileges.of(pod.path("spec"), container));
     }
 }

@@ -2,6 +2,7 @@ package io.althing.agent.node.pod;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.agent.node.runtime.ContainerException;
+import io.althing.agent.node.runtime.PodFiles;
 import io.althing.feature.kubernetes.object.ApiResource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// The volumes of a pod, as directories. One thread prepares them.
 final class PodVolumes {
@@ -20,10 +22,21 @@ final class PodVolumes {
     private final PodReferences references;
     private final Map<String, Path> paths = new ConcurrentHashMap<>();
     private final Map<String, Map<String, VolumeFiles.Content>> written = new TreeMap<>();
+    private volatile @Nullable Integer group;
+    private volatile int addedMode;
 
     PodVolumes(Path directory, PodReferences references) {
         this.directory = directory;
         this.references = references;
+    }
+
+    /// Opens the volumes to the other users that run the pod. Call it before [#prepare].
+    ///
+    /// @param isFsGroup whether the group may read each file, whatever its mode is
+    void shareWith(int sharedGroup, boolean isFsGroup) throws IOException {
+        PodFiles.setMode(Files.createDirectories(directory), "rwx--x--x");
+        group = sharedGroup;
+        addedMode = isFsGroup ? 0440 : 0;
     }
 
     /// Any thread.
@@ -43,7 +56,13 @@ final class PodVolumes {
             return;
         }
         Path path = Files.createDirectories(directory.resolve(name));
-        if (volume.size() > 1 && !volume.has("emptyDir")) {
+        boolean hasFiles = volume.size() > 1 && !volume.has("emptyDir");
+        if (group != null && !paths.containsKey(name)) {
+            // With the setgid bit, new files get the group of the directory.
+            Files.setAttribute(path, "unix:gid", group);
+            Files.setAttribute(path, "unix:mode", hasFiles ? 02755 : 02777);
+        }
+        if (hasFiles) {
             Map<String, VolumeFiles.Content> files = new TreeMap<>();
             JsonNode projected = volume.path("projected");
             if (projected.isMissingNode()) {
@@ -51,6 +70,10 @@ final class PodVolumes {
             }
             for (JsonNode source : projected.path("sources")) {
                 add(source, projected.path("defaultMode").asInt(DEFAULT_MODE), files);
+            }
+            if (group != null) {
+                // Only the agent may write these files.
+                files.replaceAll((_, file) -> new VolumeFiles.Content(file.bytes(), (file.mode() | addedMode) & ~022));
             }
             if (!files.equals(written.get(name))) {
                 VolumeFiles.replace(path, files);

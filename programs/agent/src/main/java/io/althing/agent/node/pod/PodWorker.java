@@ -122,7 +122,7 @@ public final class PodWorker {
     }
 
     private void run() {
-        while (!isStopping && !(isAllowed() && prepareVolumes() && assignPorts())) {
+        while (!isStopping && !(isAllowed() && prepareDirectory() && prepareVolumes() && assignPorts())) {
             pause(() -> false);
         }
         isPrepared = !isStopping;
@@ -148,6 +148,7 @@ public final class PodWorker {
         // On another thread, as a member that does not respond must not delay a stop.
         Thread refresh = Thread.ofVirtual().unstarted(() -> {});
         while (!pause(condition)) {
+            setup.checkProtections();
             refresh = refresh.isAlive() ? refresh : Thread.startVirtualThread(this::prepareVolumes);
         }
         refresh.interrupt();
@@ -170,6 +171,20 @@ public final class PodWorker {
             cannotPrepare("CommandsDisabled", "this node runs no commands: start its agent with --enable-commands");
         }
         return setup.host().runsCommands();
+    }
+
+    private boolean prepareDirectory() {
+        try {
+            JsonNode spec = pod().path("spec");
+            if (PodAccess.prepare(setup.directory(), spec) instanceof Integer group) {
+                setup.volumes()
+                        .shareWith(group, spec.at("/securityContext/fsGroup").isNumber());
+            }
+            return true;
+        } catch (IOException e) {
+            cannotPrepare("FailedCreatePodSandBox", "cannot prepare the directory of the pod: " + e.getMessage());
+            return false;
+        }
     }
 
     private boolean prepareVolumes() {

@@ -36,6 +36,12 @@ final class VolumeFiles {
                 Files.setPosixFilePermissions(file, permissions(each.getValue().mode()));
                 names.add(version.relativize(file).getName(0));
             }
+            // The pod may run as another user. Its own directory keeps strangers out.
+            try (Stream<Path> tree = Files.walk(version)) {
+                for (Path each : tree.filter(Files::isDirectory).toList()) {
+                    PodFiles.setMode(each, "rwxr-xr-x");
+                }
+            }
         } catch (IOException e) {
             PodFiles.delete(version);
             throw e;

@@ -39,7 +39,11 @@ final class ServiceListener implements AutoCloseable {
             while (!socket.isClosed()) {
                 try {
                     Socket client = socket.accept();
-                    connections.serve(client, backendsFor(client.getInetAddress()));
+                    if (route.allowsClient().test((InetSocketAddress) client.getRemoteSocketAddress())) {
+                        connections.serve(client, backendsFor(client.getInetAddress()));
+                    } else {
+                        client.close();
+                    }
                 } catch (IOException _) {
                     // The socket is closed, or the process has too many files.
                     LockSupport.parkNanos(FAILURE_PAUSE.toNanos());

@@ -3,18 +3,25 @@ package io.althing.agent.node.proxy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.ServiceEndpoint;
 import io.althing.feature.kubernetes.object.ServiceRanges;
+import io.netty.handler.ipfilter.IpFilterRuleType;
+import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Where the connections to one port of a Service go.
-record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends) {
+record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predicate<InetSocketAddress> allowsClient) {
     /// Returns the routes of a node by the addresses that it must listen on.
     static Map<InetSocketAddress, ServiceRoute> all(
             Collection<ObjectNode> services, Collection<ObjectNode> slices, String node, InetAddress nodeAddress) {
@@ -40,13 +47,13 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends) {
                             new InetSocketAddress(
                                     InetAddress.ofLiteral(address),
                                     port.path("port").asInt()),
-                            of(service, usable, spec.path("internalTrafficPolicy"), node));
+                            of(service, usable, spec.path("internalTrafficPolicy"), node, _ -> true));
                 }
                 if (ServiceRanges.hasNodePort(port.path("nodePort").asInt())) {
                     routes.put(
                             new InetSocketAddress(
                                     nodeAddress, port.path("nodePort").asInt()),
-                            of(service, usable, spec.path("externalTrafficPolicy"), node));
+                            of(service, usable, spec.path("externalTrafficPolicy"), node, sourceRanges(service)));
                 }
             }
         }
@@ -66,7 +73,12 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends) {
     }
 
     /// Pods that stop get connections only if no other pod is ready.
-    private static ServiceRoute of(ObjectNode service, List<ServiceEndpoint> all, JsonNode policy, String node) {
+    private static ServiceRoute of(
+            ObjectNode service,
+            List<ServiceEndpoint> all,
+            JsonNode policy,
+            String node,
+            Predicate<InetSocketAddress> allowsClient) {
         List<ServiceEndpoint> allowed = all.stream()
                 .filter(each -> !policy.asText().equals("Local") || each.node().equals(node))
                 .toList();
@@ -77,7 +89,33 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends) {
                         .filter(each -> hasReady ? each.isReady() : each.isServing())
                         .map(each -> new InetSocketAddress(each.address(), each.port()))
                         .distinct()
-                        .toList());
+                        .toList(),
+                allowsClient);
+    }
+
+    /// The node ports stand in for a load balancer, so they apply its ranges. An invalid range allows no client.
+    private static Predicate<InetSocketAddress> sourceRanges(ObjectNode service) {
+        List<String> ranges = ObjectJson.texts(service.at("/spec/loadBalancerSourceRanges"));
+        String annotation = Metadata.annotation(service, "service.beta.kubernetes.io/load-balancer-source-ranges");
+        if (ranges.isEmpty() && annotation.isBlank()) {
+            return _ -> true;
+        }
+        List<IpSubnetFilterRule> rules = (ranges.isEmpty() ? Stream.of(annotation.split(",")) : ranges.stream())
+                .flatMap(each -> subnet(each.strip()).stream())
+                .toList();
+        return client -> rules.stream().anyMatch(each -> each.matches(client));
+    }
+
+    private static Optional<IpSubnetFilterRule> subnet(String range) {
+        String[] parts = range.split("/", -1);
+        try {
+            // The address of a node is IPv4, and so are its clients.
+            return parts.length == 2 && InetAddress.ofLiteral(parts[0]) instanceof Inet4Address address
+                    ? Optional.of(new IpSubnetFilterRule(address, Integer.parseInt(parts[1]), IpFilterRuleType.ACCEPT))
+                    : Optional.empty();
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 
     boolean keepsClients() {

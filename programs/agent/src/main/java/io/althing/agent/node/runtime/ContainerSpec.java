@@ -10,7 +10,8 @@ import java.util.Map;
 /// @param command empty for that of the image
 /// @param workingDirectory empty for the default of the runtime
 /// @param root a directory for this container alone
-/// @param mounts the file or directory of the node for each `mountPath`
+/// @param mounts the file or directory of the node for each `mountPath`; the runtime creates a
+///     missing one as a directory
 public record ContainerSpec(
         String id,
         String image,
@@ -19,4 +20,5 @@ public record ContainerSpec(
         Map<String, String> environment,
         String workingDirectory,
         Path root,
-        Map<String, Path> mounts) {}
+        Map<String, Path> mounts,
+        Privileges privileges) {}

@@ -5,7 +5,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /// Changes files of pods. Links in them lead to directories of the node, and are never followed.
 public final class PodFiles {
@@ -14,15 +17,47 @@ public final class PodFiles {
     /// Deletes a file, or a directory with all that it contains.
     public static void delete(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            // A program may have left a directory that is read-only.
-            var _ = path.toFile().setWritable(true);
             try (DirectoryStream<Path> entries = Files.newDirectoryStream(path)) {
-                for (Path entry : entries) {
-                    delete(entry);
-                }
+                empty(path, entries);
             }
         }
         Files.deleteIfExists(path);
+    }
+
+    /// Works relative to open directories where the system allows that. Otherwise a process of another
+    /// user could swap a directory for a link, and so make a root agent delete any file.
+    private static void empty(Path directory, DirectoryStream<Path> entries) throws IOException {
+        if (!(entries instanceof SecureDirectoryStream<Path> open)) {
+            var _ = directory.toFile().setWritable(true);
+            for (Path entry : entries) {
+                delete(entry);
+            }
+            return;
+        }
+        // A program may have left a directory that is read-only.
+        open.getFileAttributeView(PosixFileAttributeView.class)
+                .setPermissions(PosixFilePermissions.fromString("rwx------"));
+        for (Path entry : open) {
+            Path name = entry.getFileName();
+            if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
+                try (DirectoryStream<Path> inner = open.newDirectoryStream(name, LinkOption.NOFOLLOW_LINKS)) {
+                    empty(entry, inner);
+                }
+                open.deleteDirectory(name);
+            } else {
+                open.deleteFile(name);
+            }
+        }
+    }
+
+    /// Returns the uid of a file's owner.
+    public static int ownerOf(Path path) throws IOException {
+        return (Integer) Files.getAttribute(path, "unix:uid");
+    }
+
+    /// @param mode such as `rwx------`
+    public static void setMode(Path path, String mode) throws IOException {
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
     }
 
     /// Replaces a file in one step.

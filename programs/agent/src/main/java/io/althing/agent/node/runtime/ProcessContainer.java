@@ -32,6 +32,7 @@ final class ProcessContainer implements RunningContainer {
     /// The start time of a process is derived from that of the system, which moves with the clock.
     private static final long START_TOLERANCE_MILLIS = 2_000;
 
+    private final ContainerLauncher launcher;
     private final Map<String, String> environment;
     private final Path directory;
     private final String marker;
@@ -43,7 +44,9 @@ final class ProcessContainer implements RunningContainer {
     private volatile long pid;
 
     /// @param record the file that names the process for the next agent
-    ProcessContainer(Map<String, String> environment, Path directory, String marker, Path record) {
+    ProcessContainer(
+            ContainerLauncher launcher, Map<String, String> environment, Path directory, String marker, Path record) {
+        this.launcher = launcher;
         this.environment = environment;
         this.directory = directory;
         this.marker = marker;
@@ -92,13 +95,9 @@ final class ProcessContainer implements RunningContainer {
     private ProcessBuilder builder(List<String> command) throws IOException {
         List<String> resolved = new ArrayList<>(command);
         resolved.set(0, program(command.getFirst()));
-        var builder = new ProcessBuilder(resolved)
-                .directory(directory.toFile())
+        return launcher.builder(resolved, environment, directory)
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true);
-        builder.environment().clear();
-        builder.environment().putAll(environment);
-        return builder;
     }
 
     /// The JDK would search the `PATH` of the agent.

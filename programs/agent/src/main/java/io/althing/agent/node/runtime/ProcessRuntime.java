@@ -15,14 +15,15 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Runs the command of a container as a process of the agent's user, without isolation. The image is
-/// not used. Each `mountPath` is a link below the container's root, which is its working directory.
+/// Runs the command of a container as a process, without isolation. The image is not used.
+/// Each `mountPath` is a link below the container's root, which is its working directory.
 public final class ProcessRuntime implements ContainerRuntime {
     private static final System.Logger LOG = System.getLogger(ProcessRuntime.class.getName());
 
     private final Path records;
     private final String marker;
     private final String searchPath;
+    private final int user;
 
     /// @param records a directory for the ids of the running processes
     /// @param searchPath the `PATH` of containers that set none
@@ -30,6 +31,10 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.records = Files.createDirectories(records).toRealPath();
         this.marker = UUID.nameUUIDFromBytes(this.records.toString().getBytes(StandardCharsets.UTF_8)) + "/";
         this.searchPath = searchPath;
+        // The directory may be older than this agent, so only a new file shows the agent's user.
+        Path probe = Files.createTempFile(this.records, "", "");
+        this.user = PodFiles.ownerOf(probe);
+        Files.delete(probe);
     }
 
     @Override
@@ -46,7 +51,9 @@ public final class ProcessRuntime implements ContainerRuntime {
                             + "\". Set command to a program that is installed on the node");
         }
         try {
+            ContainerLauncher launcher = ContainerLauncher.of(spec.privileges(), user);
             prepareRoot(spec);
+            launcher.prepare(spec);
             String ownMarker = marker + spec.id() + "/";
             Map<String, String> environment = new TreeMap<>(Map.of(
                     "PATH",
@@ -65,8 +72,8 @@ public final class ProcessRuntime implements ContainerRuntime {
                     throw ContainerException.ofConfiguration("the variable " + each.getKey() + " has a zero byte");
                 }
             }
-            var container =
-                    new ProcessContainer(environment, workingDirectory(spec), ownMarker, records.resolve(spec.id()));
+            var container = new ProcessContainer(
+                    launcher, environment, workingDirectory(spec), ownMarker, records.resolve(spec.id()));
             container.start(
                     Stream.concat(spec.command().stream(), spec.arguments().stream())
                             .toList(),

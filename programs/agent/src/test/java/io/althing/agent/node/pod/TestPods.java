@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -30,6 +31,9 @@ final class TestPods implements AutoCloseable {
 
     /// The ConfigMaps and Secrets by their names.
     final Map<String, ObjectNode> objects = new ConcurrentHashMap<>();
+
+    final List<ObjectNode> networkPolicies = new CopyOnWriteArrayList<>();
+    final Set<String> ignoredProtections = ConcurrentHashMap.newKeySet();
 
     volatile boolean isClusterAway;
     boolean runsCommands = true;
@@ -62,6 +66,8 @@ final class TestPods implements AutoCloseable {
                 this::find,
                 () -> List.of(yaml("{metadata: {namespace: shop, name: my-db},"
                         + " spec: {clusterIP: 127.96.0.9, ports: [{port: 5432}]}}")),
+                () -> networkPolicies,
+                ignoredProtections,
                 events::add,
                 (_, _) -> {},
                 Duration.ofMillis(100),

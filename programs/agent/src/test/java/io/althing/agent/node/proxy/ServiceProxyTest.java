@@ -129,6 +129,23 @@ class ServiceProxyTest {
         assertThat(proxy.update(service(""), List.of())).isTrue();
     }
 
+    @Test
+    void aNodePortAcceptsOnlyClientsFromTheSourceRanges() throws IOException {
+        InetAddress node = InetAddress.ofLiteral("127.111.0.8");
+        List<ObjectNode> services = service("loadBalancerSourceRanges: [nonsense, '::/0', ' 127.5.0.0/16']");
+        services.getFirst().withObject("/spec/ports/0").put("nodePort", 30_999);
+        try (var own = new ServiceProxy("here", node, events::add)) {
+            own.update(services, List.of(slice(first)));
+            for (String source : List.of("127.5.0.1", "127.6.0.1")) {
+                try (var client = new Socket(node, 30_999, InetAddress.ofLiteral(source), 0)) {
+                    assertThat(client.getInputStream().read()).isEqualTo(source.startsWith("127.5") ? 'a' : -1);
+                }
+            }
+            proxy.update(service("loadBalancerSourceRanges: [10.0.0.0/8]"), List.of(slice(first)));
+            assertThat(ask(1)).isEqualTo("a");
+        }
+    }
+
     private List<Integer> portsOf(String spec, ObjectNode... slices) {
         Map<InetSocketAddress, ServiceRoute> routes =
                 ServiceRoute.all(service(spec), List.of(slices), "here", InetAddress.ofLiteral("10.0.0.1"));

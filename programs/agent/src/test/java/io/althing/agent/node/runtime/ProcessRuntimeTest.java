@@ -30,7 +30,15 @@ class ProcessRuntimeTest {
 
     private RunningContainer start(String script, Map<String, Path> mounts) throws Exception {
         var spec = new ContainerSpec(
-                "id", "", List.of("sh", "-c"), List.of(script), Map.of(), "", folder.resolve("root"), mounts);
+                "id",
+                "",
+                List.of("sh", "-c"),
+                List.of(script),
+                Map.of(),
+                "",
+                folder.resolve("root"),
+                mounts,
+                Privileges.INHERITED);
         return runtime("own").start(spec, output -> {
             var numbers = new Scanner(output, StandardCharsets.UTF_8);
             while (numbers.hasNextLong()) {

@@ -109,6 +109,32 @@ class CustomResourcesTest {
     }
 
     @Test
+    void aMigrationThatWouldDropAFieldStopsUntilTheFieldIsGone() {
+        String version = "{name: %s, served: true, storage: %s, schema: {openAPIV3Schema: {type: object, properties:"
+                + " {spec: {type: object, properties: {%s size: {type: integer}}}}}}}";
+        String old = "old: {type: string},";
+        Manifests.define(group, "versions: [" + version.formatted("v1", true, old) + "]");
+        Manifests.widget(group + "/v1", namespace, "a", "{size: 1, old: precious}");
+        Manifests.widget(group + "/v1", namespace, "b", "{size: 2}");
+
+        Manifests.define(
+                group,
+                "versions: [" + version.formatted("v1", false, old) + ", " + version.formatted("v2", true, "") + "]");
+        Manifests.await("the end or the stop", () -> migration().matches(".*(2 of 2|1 of 2.*WouldLoseData).*"));
+
+        assertThat(Manifests.get(widgets("v1") + "/a").at("/spec/old").asText()).isEqualTo("precious");
+        assertThat(migration()).contains(namespace + "/a", "spec.old").doesNotContain("precious");
+
+        Manifests.widget(group + "/v1", namespace, "a", "{size: 1}");
+        Manifests.await("the migration", () -> migration().contains("Succeeded"));
+    }
+
+    private String migration() {
+        JsonNode conditions = Manifests.definition("widgets." + group).at("/status/conditions");
+        return conditions.findValuesAsText("message") + " " + conditions.findValuesAsText("reason");
+    }
+
+    @Test
     void aWebhookConvertsAndStoredObjectsMigrate() throws Exception {
         var isBroken = new AtomicBoolean();
         try (var server = new WebhookServer("unused")) {

@@ -80,6 +80,7 @@ public final class RealApiServer {
                 "--service-account-issuer=https://localhost",
                 "--token-auth-file=tokens",
                 "--service-cluster-ip-range=10.96.0.0/16",
+                "--allow-privileged=true",
                 "--watch-cache=false",
                 "--enable-priority-and-fairness=false",
                 "--disable-admission-plugins=ServiceAccount");

@@ -158,4 +158,4 @@ cases:
 - {kind: NetworkPolicy, spec: {podSelector: *selector, egress: [{ports: [{port: 1}]}]}}
 - {kind: RuntimeClass, handler: a}
 - {kind: LimitRange, spec: {limits: [{type: Container, max: {cpu: 2}, min: {memory: 1}}]}}
-- {kind: ResourceQuota, spec: {hard: {pods: 9}}}
+- {kind: ResourceQuota, metadata: {annotations: {althing.io/unenforced: 'true'}}, spec: {hard: {pods: 9}}}

@@ -63,6 +63,7 @@ final class DiscoveryDocuments {
                 add(Listed.part(type, "scale", new ApiResource("autoscaling", "v1", "", "Scale", true), PART_VERBS));
             }
         }
+        add(Listed.part(ApiResource.SIGNING_REQUESTS, "approval", ApiResource.SIGNING_REQUESTS, PART_VERBS));
         add(Listed.part(ApiResource.NAMESPACES, "finalize", ApiResource.NAMESPACES, List.of("update")));
         add(Listed.part(
                 ApiResource.PODS, "binding", new ApiResource("", "v1", "", "Binding", true), List.of("create")));

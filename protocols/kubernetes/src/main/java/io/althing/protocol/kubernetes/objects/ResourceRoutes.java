@@ -180,6 +180,8 @@ public final class ResourceRoutes {
                         "watch");
             case "status" -> resource.hasStatus() ? List.of("get", "patch", "update") : List.of();
             case "scale" -> resource.scale().isPresent() ? List.of("get", "patch", "update") : List.of();
+            case "approval" ->
+                resource.type().equals(ApiResource.SIGNING_REQUESTS) ? List.of("get", "patch", "update") : List.of();
             case "finalize" -> isNamespace ? List.of("update") : List.of();
             case "binding", "eviction" -> resource.type().equals(ApiResource.PODS) ? List.of("create") : List.of();
             case "history" -> List.of("get");

@@ -106,6 +106,15 @@ public final class KindColumns {
                 NAME.wide());
     }
 
+    private static String signingState(JsonNode request) {
+        return Stream.of("Denied", "Approved")
+                        .filter(each -> CellTexts.holds(request, each))
+                        .findFirst()
+                        .orElse("Pending")
+                + (CellTexts.holds(request, "Failed") ? ",Failed" : "")
+                + (request.path("status").has("certificate") ? ",Issued" : "");
+    }
+
     private static void addPolicies() {
         for (String kind : List.of("RoleBinding", "ClusterRoleBinding")) {
             add(
@@ -143,6 +152,19 @@ public final class KindColumns {
                 flag("Global-Default", "/globalDefault"),
                 AGE,
                 text("PreemptionPolicy", "/preemptionPolicy", ""));
+        add(
+                "CertificateSigningRequest",
+                NAME,
+                AGE,
+                text("SignerName", "/spec/signerName", CellTexts.NONE),
+                text("Requestor", "/spec/username", ""),
+                column(
+                        "RequestedDuration",
+                        each -> each.at("/spec/expirationSeconds").isNumber()
+                                ? CellTexts.duration(1000
+                                        * each.at("/spec/expirationSeconds").asLong())
+                                : CellTexts.NONE),
+                column("Condition", KindColumns::signingState));
         add("RuntimeClass", NAME, text("Handler", "/handler", ""), AGE);
         add("DeviceClass", NAME, AGE);
         add("ResourceClaimTemplate", NAME, AGE);

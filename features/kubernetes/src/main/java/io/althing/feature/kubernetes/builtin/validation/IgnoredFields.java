@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class IgnoredFields {
     private static final int WARNINGS_MAX = 20;
     private static final String NO_EFFECT = "is stored, but Althing does not act on it";
+    private static final String NOT_ENFORCED = "Althing's nodes cannot enforce ";
+    private static final String NOT_RUN = ", and run the pods only if the agent has --ignore-protections";
 
     /// The kinds that have their effect, and those that only hold data in Kubernetes, too.
     private static final Set<String> KINDS = Set.of(
@@ -43,8 +45,20 @@ public final class IgnoredFields {
             "ClusterRoleBinding",
             "MutatingWebhookConfiguration",
             "ValidatingWebhookConfiguration",
+            "ValidatingAdmissionPolicy",
+            "ValidatingAdmissionPolicyBinding",
+            "LimitRange",
             "PriorityClass",
             "PodDisruptionBudget");
+
+    /// A node does not run a pod that sets one of these, by definition. A warning says so in advance.
+    private static final Map<String, Set<String>> REFUSED_BY_NODES = Map.ofEntries(
+            fields("PodSpec", "hostUsers runtimeClassName"),
+            fields("PodSecurityContext", "seccompProfile appArmorProfile seLinuxOptions sysctls"),
+            fields("SecurityContext", "seccompProfile appArmorProfile seLinuxOptions readOnlyRootFilesystem"),
+            fields("ResourceRequirements", "limits"),
+            fields("EmptyDirVolumeSource", "medium sizeLimit"),
+            fields("ContainerPort", "hostIP"));
 
     /// The fields with an effect, by definition. All fields of other definitions have one.
     private static final Map<String, Set<String>> ACTED_ON = Map.ofEntries(
@@ -53,16 +67,20 @@ public final class IgnoredFields {
                     "containers initContainers volumes restartPolicy terminationGracePeriodSeconds "
                             + "hostname activeDeadlineSeconds hostNetwork readinessGates enableServiceLinks "
                             + "nodeName nodeSelector affinity tolerations topologySpreadConstraints schedulerName "
-                            + "schedulingGates priority priorityClassName overhead"),
+                            + "schedulingGates priority priorityClassName overhead securityContext resources"),
+            fields(
+                    "PodSecurityContext",
+                    "runAsUser runAsGroup runAsNonRoot fsGroup supplementalGroups supplementalGroupsPolicy"),
+            fields("SecurityContext", "runAsUser runAsGroup runAsNonRoot allowPrivilegeEscalation capabilities"),
             fields(
                     "Container",
                     "name image command args workingDir env envFrom ports resources volumeMounts "
                             + "lifecycle startupProbe readinessProbe livenessProbe restartPolicy "
-                            + "terminationMessagePolicy"),
+                            + "terminationMessagePolicy securityContext"),
             fields("ContainerPort", "name containerPort hostPort"),
             fields("EnvVarSource", "fieldRef resourceFieldRef configMapKeyRef secretKeyRef"),
             fields("ResourceRequirements", "requests"),
-            fields("VolumeMount", "name mountPath subPath"),
+            fields("VolumeMount", "name mountPath subPath readOnly"),
             fields(
                     "Probe",
                     "exec httpGet tcpSocket initialDelaySeconds timeoutSeconds periodSeconds "
@@ -75,11 +93,12 @@ public final class IgnoredFields {
             fields(
                     "ServiceSpec",
                     "type clusterIP clusterIPs selector ports externalName publishNotReadyAddresses "
-                            + "sessionAffinity sessionAffinityConfig internalTrafficPolicy externalTrafficPolicy"),
+                            + "sessionAffinity sessionAffinityConfig internalTrafficPolicy externalTrafficPolicy "
+                            + "loadBalancerSourceRanges"),
             fields("ServicePort", "name port targetPort nodePort appProtocol"),
             fields("ServiceAccount", "apiVersion kind metadata"),
             fields("discovery.Endpoint", "addresses conditions hostname nodeName targetRef zone"),
-            fields("policy.PodDisruptionBudgetSpec", "selector minAvailable maxUnavailable"),
+            fields("policy.PodDisruptionBudgetSpec", "selector minAvailable maxUnavailable unhealthyPodEvictionPolicy"),
             fields("NodeSpec", "taints unschedulable providerID"),
             fields(
                     "batch.JobSpec",
@@ -93,6 +112,9 @@ public final class IgnoredFields {
             fields("preemptionPolicy", "\"PreemptLowerPriority\" \"Never\""),
             fields("imagePullPolicy", "\"Always\" \"IfNotPresent\" \"Never\""),
             fields("automountServiceAccountToken", "false"),
+            fields("hostUsers", "true"),
+            fields("privileged", "false"),
+            fields("readOnlyRootFilesystem", "false"),
             fields("protocol", "\"TCP\""),
             fields("ipFamilies", "[\"IPv4\"]"),
             fields("ipFamilyPolicy", "\"SingleStack\" \"PreferDualStack\""),
@@ -112,6 +134,9 @@ public final class IgnoredFields {
         ObjectField root = ObjectField.root(object, old);
         if (!KINDS.contains(kind)) {
             boolean isNew = root.names().stream().anyMatch(each -> !each.equals("metadata") && isNew(root.get(each)));
+            if (isNew && kind.equals("NetworkPolicy")) {
+                return List.of(NOT_ENFORCED + "a NetworkPolicy. They stop the pods that it restricts" + NOT_RUN);
+            }
             return isNew
                     ? List.of(
                             "this " + kind + " " + NO_EFFECT + "; it has an effect only if you run a controller for it")
@@ -128,7 +153,10 @@ public final class IgnoredFields {
                 if (!actedOn.contains(name)
                         && isNew(part.get(name))
                         && !isHarmless(definition, name, part.get(name).node())) {
-                    warnings.add(part.get(name).path() + ": the field " + NO_EFFECT);
+                    boolean isRefused =
+                            REFUSED_BY_NODES.getOrDefault(definition, Set.of()).contains(name);
+                    warnings.add(part.get(name).path() + ": "
+                            + (isRefused ? NOT_ENFORCED + "this" + NOT_RUN : "the field " + NO_EFFECT));
                 }
             }
             return actedOn::contains;

@@ -27,13 +27,20 @@ final class DisruptionBudgets {
 
     private DisruptionBudgets() {}
 
-    /// Returns the budgets that lose a ready pod with this one.
+    /// Returns the budgets that protect a pod. A running pod that is not ready may be about to become
+    /// ready, so it is protected too, unless the budget says otherwise.
     static List<ObjectNode> of(LocalObjects objects, ObjectNode pod) {
-        return !isReady(pod)
+        boolean isRunning =
+                !Metadata.isDeleting(pod) && pod.at("/status/phase").asText().equals("Running");
+        return !isReady(pod) && !isRunning
                 ? List.of()
                 : objects.list(TYPE, Metadata.namespace(pod)).stream()
                         .filter(budget -> budget.path("spec").hasNonNull("selector")
                                 && LabelSelector.of(budget.at("/spec/selector")).selects(pod))
+                        .filter(budget -> isReady(pod)
+                                || !budget.at("/spec/unhealthyPodEvictionPolicy")
+                                        .asText()
+                                        .equals("AlwaysAllow"))
                         .toList();
     }
 
@@ -48,7 +55,7 @@ final class DisruptionBudgets {
         ObjectNode charged = budget.deepCopy();
         ObjectNode entries = charged.withObjectProperty("status").putObject("disruptedPods");
         entries.put(Metadata.name(pod), Timestamps.seconds(nowMillis));
-        long ready = 1;
+        long othersReady = 0;
         for (ObjectNode other : pods) {
             String name = Metadata.name(other);
             if (!isReady(other) || name.equals(Metadata.name(pod))) {
@@ -59,13 +66,14 @@ final class DisruptionBudgets {
             if (entry.isTextual() && Timestamps.millis(entry) >= since) {
                 entries.set(name, entry);
             } else {
-                ready++;
+                othersReady++;
             }
         }
         long needed = spec.hasNonNull("maxUnavailable")
                 ? pods.size() - amount(spec.path("maxUnavailable"), pods.size())
                 : amount(spec.path("minAvailable"), pods.size());
-        if (ready <= needed) {
+        if (othersReady < needed) {
+            long ready = othersReady + (isReady(pod) ? 1 : 0);
             String why = "The disruption budget " + Metadata.name(budget) + " needs " + needed
                     + " healthy pods and has " + ready + " currently";
             throw new ApiStatusException(

@@ -134,6 +134,8 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
             Resource resource = steps.target().resource();
             if (patchType == PatchType.APPLY) {
                 return apply(steps, patch);
+            } else if (patchType == PatchType.MIGRATE) {
+                return StorageMigration.plan(steps);
             }
             boolean isScale = options.subresource().equals(Scales.NAME);
             if (patchType == PatchType.STRATEGIC && resource.isCustom() && !isScale) {
@@ -229,6 +231,7 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
             case "" -> true;
             case "status" -> resource.hasStatus();
             case Scales.NAME -> resource.scale().isPresent();
+            case "approval" -> resource.type().equals(ApiResource.SIGNING_REQUESTS);
             case "finalize" -> resource.type().equals(ApiResource.NAMESPACES);
             default -> false;
         };

@@ -261,7 +261,7 @@ record WriteSteps(
             return sent;
         }
         ObjectNode object = old.deepCopy();
-        if (subresource.equals("status")) {
+        if (subresource.equals("status") || subresource.equals("approval")) {
             MetadataRules.copy(sent, "status", object);
         } else {
             MetadataRules.copy(sent.path("spec"), "finalizers", object.withObjectProperty("spec"));

@@ -1,0 +1,52 @@
+package io.althing.feature.kubernetes.admission;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.object.ApiStatusException;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.resource.Admission;
+import io.althing.feature.kubernetes.resource.ObjectWrite;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/// Rejects the rules that kube-apiserver itself enforces and Althing does not. If such a rule were
+/// only stored, its author would rely on a protection that does not exist.
+public final class UnenforcedRules implements Admission {
+    /// With this annotation, the author confirms that the object only needs to be stored.
+    private static final String CONFIRMATION = "althing.io/unenforced";
+
+    /// @param pointer where an object has the rule
+    private record Rule(String pointer, String name, String alternative) {}
+
+    private static final Map<String, Rule> RULES = Map.of(
+            "resourcequotas",
+            new Rule("/spec/hard", "ResourceQuotas", "Use a LimitRange or an admission webhook"),
+            "flowschemas.flowcontrol.apiserver.k8s.io",
+            new Rule("/spec", "API Priority and Fairness", "Limit the user with `althing ctl limit`"),
+            "serviceaccounts",
+            new Rule(
+                    "/metadata/annotations/kubernetes.io~1enforce-mountable-secrets",
+                    "kubernetes.io/enforce-mountable-secrets",
+                    "Keep the Secrets in separate namespaces"));
+
+    @Override
+    public CompletionStage<?> validate(ObjectWrite write, ObjectNode object) {
+        Rule rule = RULES.get(write.type().qualifiedPlural());
+        if (rule != null
+                && write.operation() != ObjectWrite.Operation.DELETE
+                && isInForce(object.at(rule.pointer))
+                && !Metadata.annotation(object, CONFIRMATION).equals("true")) {
+            throw ApiStatusException.forbidden(
+                    write.type(),
+                    write.key().name(),
+                    "Althing does not enforce " + rule.name + ". " + rule.alternative + ". To store this object"
+                            + " without any effect, give it the annotation " + CONFIRMATION + ": \"true\"");
+        }
+        return CompletableFuture.completedFuture(object);
+    }
+
+    private static boolean isInForce(JsonNode rule) {
+        return rule.isTextual() ? !rule.asText().equals("false") : !rule.isEmpty();
+    }
+}

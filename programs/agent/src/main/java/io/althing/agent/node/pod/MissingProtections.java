@@ -1,0 +1,142 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.althing.feature.kubernetes.builtin.field.ObjectField;
+import io.althing.feature.kubernetes.object.LabelSelector;
+import io.althing.feature.kubernetes.object.Metadata;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Finds the protections that a pod asks for and that a node of plain processes cannot provide. The
+/// node does not run such a pod, unless its operator has chosen to ignore the protection.
+public final class MissingProtections {
+    /// The names that `--ignore-protections` accepts.
+    public static final List<String> NAMES = List.of(
+            "appArmorProfile",
+            "hostIP",
+            "hostUsers",
+            "limits",
+            "medium",
+            "networkPolicy",
+            "readOnly",
+            "readOnlyRootFilesystem",
+            "runtimeClassName",
+            "seLinuxOptions",
+            "seccompProfile",
+            "sizeLimit",
+            "sysctls");
+
+    /// For each protection, the first place that asks for it.
+    private final Map<String, String> places = new TreeMap<>();
+
+    private MissingProtections() {}
+
+    /// Returns why the pod must not run; nothing if it may run.
+    static Optional<String> refusal(ObjectNode pod, Collection<ObjectNode> networkPolicies, Set<String> ignored) {
+        var missing = new MissingProtections();
+        missing.checkPod(ObjectField.root(pod, null));
+        missing.checkNetwork(pod, networkPolicies);
+        missing.places.keySet().removeAll(ignored);
+        return missing.places.isEmpty()
+                ? Optional.empty()
+                : Optional.of("this node runs plain processes, and cannot enforce "
+                        + String.join(", ", missing.places.values())
+                        + ". Remove that, or accept the risk and start the agent with --ignore-protections "
+                        + String.join(",", missing.places.keySet()));
+    }
+
+    private void add(String name, ObjectField field, boolean asksForIt) {
+        if (asksForIt) {
+            places.putIfAbsent(name, field.path());
+        }
+    }
+
+    private void addIf(ObjectField parent, String name, Predicate<JsonNode> asksForIt) {
+        ObjectField field = parent.get(name);
+        add(name, field, field.isSet() && asksForIt.test(field.node()));
+    }
+
+    private void checkPod(ObjectField pod) {
+        ObjectField spec = pod.get("spec");
+        checkShared(spec);
+        addIf(spec, "hostUsers", value -> !value.asBoolean());
+        addIf(spec, "runtimeClassName", _ -> true);
+        ObjectField annotations = pod.get("metadata").get("annotations");
+        for (String key : annotations.names()) {
+            add(
+                    "appArmorProfile",
+                    annotations.key(key),
+                    key.startsWith("container.apparmor.security.beta.kubernetes.io/")
+                            && !annotations.key(key).is("unconfined"));
+        }
+        Set<String> sharedVolumes = new HashSet<>();
+        for (ObjectField volume : spec.get("volumes").items()) {
+            addIf(volume.get("emptyDir"), "sizeLimit", _ -> true);
+            addIf(volume.get("emptyDir"), "medium", _ -> true);
+            // The other volumes are the pod's own copies, through which nothing else can be changed.
+            if (volume.node().has("hostPath") || volume.node().has("emptyDir")) {
+                sharedVolumes.add(volume.get("name").text());
+            }
+        }
+        Stream.of("initContainers", "containers")
+                .flatMap(each -> spec.get(each).items().stream())
+                .forEach(container -> {
+                    checkShared(container);
+                    for (ObjectField mount : container.get("volumeMounts").items()) {
+                        addIf(
+                                mount,
+                                "readOnly",
+                                value -> value.asBoolean()
+                                        && sharedVolumes.contains(
+                                                mount.get("name").text()));
+                    }
+                    for (ObjectField port : container.get("ports").items()) {
+                        addIf(port, "hostIP", value -> !value.asText().equals("0.0.0.0"));
+                    }
+                });
+    }
+
+    /// Checks the fields that both a pod and a container can have.
+    private void checkShared(ObjectField owner) {
+        ObjectField context = owner.get("securityContext");
+        for (String profile : List.of("seccompProfile", "appArmorProfile")) {
+            addIf(context, profile, value -> !value.path("type").asText().equals("Unconfined"));
+        }
+        addIf(context, "seLinuxOptions", value -> !value.isEmpty());
+        addIf(context, "sysctls", _ -> true);
+        addIf(context, "readOnlyRootFilesystem", JsonNode::asBoolean);
+        // The limit of an extended resource, such as example.com/gpu, is only a request to the scheduler.
+        addIf(
+                owner.get("resources"),
+                "limits",
+                value -> value.properties().stream()
+                        .anyMatch(each -> !each.getKey().contains("/")));
+    }
+
+    /// Policies add up, so one rule that allows everything lifts all restrictions in its direction.
+    private void checkNetwork(ObjectNode pod, Collection<ObjectNode> policies) {
+        for (String direction : List.of("Ingress", "Egress")) {
+            List<ObjectNode> selecting = policies.stream()
+                    .filter(each -> Metadata.namespace(each).equals(Metadata.namespace(pod))
+                            && ObjectJson.texts(each.at("/spec/policyTypes")).contains(direction)
+                            && LabelSelector.of(each.at("/spec/podSelector")).selects(pod))
+                    .toList();
+            boolean isOpen = selecting.stream()
+                    .flatMap(each -> ObjectJson.stream(each.path("spec").path(direction.toLowerCase(Locale.ROOT))))
+                    .anyMatch(rule -> ObjectJson.stream(rule).allMatch(JsonNode::isEmpty));
+            if (!selecting.isEmpty() && !isOpen) {
+                places.putIfAbsent("networkPolicy", "the NetworkPolicy " + Metadata.name(selecting.getFirst()));
+            }
+        }
+    }
+}

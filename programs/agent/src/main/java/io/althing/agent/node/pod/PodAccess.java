@@ -1,0 +1,49 @@
+package io.althing.agent.node.pod;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.agent.node.runtime.PodFiles;
+import io.althing.agent.node.runtime.Privileges;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Decides who can enter the directory of a pod, which contains its Secrets. Normally only the agent
+/// can. If a root agent runs the pod as other users, one group of these users can too. The agent
+/// stays the owner, so that a pod cannot redirect what the agent writes there.
+final class PodAccess {
+    private PodAccess() {}
+
+    /// Creates the directory, and returns the group that can enter it; null for none.
+    static @Nullable Integer prepare(Path directory, JsonNode spec) throws IOException {
+        Files.createDirectories(directory);
+        Integer group = PodFiles.ownerOf(directory) == 0 ? commonGroup(spec) : null;
+        if (group != null) {
+            Files.setAttribute(directory, "unix:gid", group);
+            PodFiles.setMode(Objects.requireNonNull(directory.getParent()), "rwx--x--x");
+        }
+        PodFiles.setMode(directory, group == null ? "rwx------" : "rwx--x---");
+        return group;
+    }
+
+    private static @Nullable Integer commonGroup(JsonNode spec) throws IOException {
+        Set<Integer> groups = new TreeSet<>();
+        for (String list : List.of("initContainers", "containers")) {
+            for (JsonNode container : spec.path(list)) {
+                Privileges privileges = Privileges.of(spec, container);
+                if (privileges.user() instanceof Integer user && user != 0) {
+                    groups.add(spec.at("/securityContext/fsGroup").asInt(privileges.groupOf(user)));
+                }
+            }
+        }
+        if (groups.size() > 1) {
+            throw new IOException("the containers run with the groups " + groups
+                    + ", but need a common group to reach their files. Set securityContext.fsGroup");
+        }
+        return groups.isEmpty() ? null : groups.iterator().next();
+    }
+}

@@ -1,0 +1,77 @@
+package io.althing.agent.node.runtime;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.althing.feature.kubernetes.object.ObjectJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The user and the privileges with which a container must run.
+///
+/// @param user the uid; null for the runtime's default
+/// @param group the primary gid; null for that of the user
+/// @param groups the supplementary gids
+/// @param hasOnlyTheseGroups whether the process must have no other supplementary group
+/// @param dropped names of capabilities, such as `NET_RAW` or `ALL`
+/// @param added the capabilities that stay although `dropped` has `ALL`
+public record Privileges(
+        @Nullable Integer user,
+        @Nullable Integer group,
+        List<Integer> groups,
+        boolean hasOnlyTheseGroups,
+        boolean mustNotBeRoot,
+        boolean mustNotEscalate,
+        List<String> dropped,
+        List<String> added) {
+    /// Those of the agent.
+    public static final Privileges INHERITED =
+            new Privileges(null, null, List.of(), false, false, false, List.of(), List.of());
+
+    /// Reads the `securityContext` of a container, and that of its pod.
+    public static Privileges of(JsonNode podSpec, JsonNode container) {
+        JsonNode pod = podSpec.path("securityContext");
+        JsonNode own = container.path("securityContext");
+        Function<String, JsonNode> setting = name -> own.hasNonNull(name) ? own.path(name) : pod.path(name);
+        return new Privileges(
+                id(setting.apply("runAsUser")),
+                id(setting.apply("runAsGroup")),
+                Stream.concat(Stream.of(pod.path("fsGroup")), ObjectJson.stream(pod.path("supplementalGroups")))
+                        .map(Privileges::id)
+                        .filter(Objects::nonNull)
+                        .toList(),
+                pod.path("supplementalGroupsPolicy").asText().equals("Strict"),
+                setting.apply("runAsNonRoot").asBoolean(),
+                !own.path("allowPrivilegeEscalation").asBoolean(true),
+                ObjectJson.texts(own.at("/capabilities/drop")),
+                ObjectJson.texts(own.at("/capabilities/add")));
+    }
+
+    /// A number that does not fit becomes -1, which is refused. It must not wrap around to root.
+    private static @Nullable Integer id(JsonNode number) {
+        return !number.isNumber() ? null : Integer.valueOf(number.canConvertToInt() ? number.asInt() : -1);
+    }
+
+    /// Returns the primary group: `runAsGroup`, or the group of the user in `/etc/passwd`, or else
+    /// the group with the number of the user.
+    public int groupOf(int uid) throws IOException {
+        if (group != null) {
+            return group;
+        }
+        Path users = Path.of("/etc/passwd");
+        return (Files.exists(users) ? Files.readAllLines(users, StandardCharsets.ISO_8859_1) : List.<String>of())
+                .stream()
+                        .map(line -> line.split(":", -1))
+                        .filter(fields -> fields.length > 3
+                                && fields[2].equals(Integer.toString(uid))
+                                && fields[3].matches("\\d{1,9}"))
+                        .map(fields -> Integer.valueOf(fields[3]))
+                        .findFirst()
+                        .orElse(uid);
+    }
+}
