@@ -250,6 +250,7 @@
                 <source>../../platform/src/integration/java</source>
                 <source>../../programs/ctl/src/integration/java</source>
                 <source>../../protocols/apollo/src/integration/java</source>
+                <source>../../protocols/dns/src/integration/java</source>
                 <source>../../protocols/etcd/src/integration/java</source>
                 <source>../../protocols/kubernetes/src/integration/java</source>
                 <source>../../protocols/nacos/src/integration/java</source>

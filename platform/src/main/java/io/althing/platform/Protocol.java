@@ -73,8 +73,12 @@ public interface Protocol extends MetricsSource, AutoCloseable {
     @Override
     default void writeMetrics(PrometheusText out) {}
 
+    /// Removes this member from the registries in which clients find it. This is the first step of a
+    /// stop: all protocols still serve, so they can notify their clients. May wait up to two seconds.
+    default void deregister() {}
+
     /// Prepares for a stop while connections are still open: refers clients to another member.
-    /// Calls in [ProtocolContext#waitingCalls] have ended before. May wait up to a second.
+    /// Calls in [ProtocolContext#waitingCalls] have ended before. May wait up to two seconds.
     default void drain() {}
 
     /// Releases what the protocol holds. Its connections are closed, the member still runs.

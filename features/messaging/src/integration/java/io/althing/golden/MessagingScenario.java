@@ -61,10 +61,10 @@ record MessagingScenario(Recording log) {
         write(new Prepare("committed", TOPIC, messages("committed").getFirst(), LONG_MILLIS));
         write(new EndPrepared("committed", true));
         write(new RunDue());
-        readByOffset();
+        readByOffset(dueMillis);
     }
 
-    private void readByOffset() {
+    private void readByOffset(long dueMillis) {
         String topic = "classic";
         String group = "by-offset";
         var message = messages("chosen").getFirst();
@@ -72,6 +72,8 @@ record MessagingScenario(Recording log) {
         long lease = log.grantLease();
         write(new SaveTopic(Topic.of(topic, TopicType.ANY, 2), true));
         write(new Publish(topic, List.of(message), "", 0, 0).inQueue(1));
+        write(new Prepare("in-queue", topic, message, LONG_MILLIS, "sender", 1));
+        write(new Publish(topic, List.of(message), "", 0, dueMillis).inQueue(1));
         write(new OffsetOperation.JoinGroup(group, "stays", member, lease));
         write(new OffsetOperation.JoinGroup(group, "leaves", member, lease));
         write(new OffsetOperation.LeaveGroup(group, "leaves", lease));

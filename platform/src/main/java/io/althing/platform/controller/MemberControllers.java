@@ -23,7 +23,7 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MemberControllers.class.getName());
     private static final long CLOSE_SECONDS_MAX = 5;
 
-    private record Running(ControllerGroup group, SerialScheduler scheduler) {}
+    private record Running(String feature, ControllerGroup group, SerialScheduler scheduler) {}
 
     private final Member member;
     private final Function<Class<?>, Object> provided;
@@ -57,7 +57,7 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
                 (reason, cause) -> logDefect(feature, new IllegalStateException(reason, cause)));
         var environment = new ControllerEnvironment(
                 member, scheduler, System::nanoTime, new SplittableRandom(), blocking, provided, this::logDefect);
-        running.add(new Running(ControllerGroup.startPolled(environment, specs), scheduler));
+        running.add(new Running(feature, ControllerGroup.startPolled(environment, specs), scheduler));
     }
 
     private synchronized void logDefect(String controller, Throwable failure) {
@@ -86,12 +86,19 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
     @Override
     public void close() {
         polls.cancel(false);
-        for (Running each : running.reversed()) {
-            CompletableFuture.runAsync(each.group::close, each.scheduler)
-                    .completeOnTimeout(null, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
-                    .join();
-            each.scheduler.close();
-        }
-        running.clear();
+        List.copyOf(running).reversed().forEach(this::stop);
+    }
+
+    /// Closes the controllers that were started under this name, and waits for that.
+    public void stop(String feature) {
+        running.stream().filter(each -> each.feature.equals(feature)).forEach(this::stop);
+    }
+
+    private void stop(Running each) {
+        running.remove(each);
+        CompletableFuture.runAsync(each.group::close, each.scheduler)
+                .completeOnTimeout(null, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
+                .join();
+        each.scheduler.close();
     }
 }

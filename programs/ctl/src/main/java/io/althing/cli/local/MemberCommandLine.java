@@ -24,6 +24,7 @@ final class MemberCommandLine {
 
     /// So do those of Sentinels.
     private final String redisAddresses;
+    private final String rocketMqAddresses;
 
     /// @param members all of the cluster
     MemberCommandLine(List<LocalMember> members) throws IOException {
@@ -32,12 +33,14 @@ final class MemberCommandLine {
         }
         apolloAddresses = addressesOf(LocalProtocol.APOLLO, members);
         redisAddresses = addressesOf(LocalProtocol.REDIS, members);
+        rocketMqAddresses = addressesOf(LocalProtocol.ROCKETMQ, members);
     }
 
     private static String addressesOf(LocalProtocol protocol, List<LocalMember> members) throws IOException {
         var addresses = new StringJoiner(",");
         for (LocalMember member : members) {
-            int port = protocol.ports(member).getFirst();
+            // Of RocketMQ's two ports, the last one is for classic clients.
+            int port = protocol.ports(member).getLast();
             if (member.isRunning() ? member.servedAddresses().containsKey(protocol.label()) : !isTaken(port)) {
                 addresses.add(member.name() + "=" + LocalMember.HOST + ":" + port);
             }
@@ -76,6 +79,7 @@ final class MemberCommandLine {
                 "--participant-networks=" + LOOPBACK));
         if (!off.contains(LocalProtocol.ROCKETMQ)) {
             flags.add("--rocketmq-create-topics");
+            flags.add("--rocketmq-advertised-addresses=" + rocketMqAddresses);
         }
         if (!off.contains(LocalProtocol.APOLLO)) {
             flags.add("--apollo-service-addresses=" + apolloAddresses);

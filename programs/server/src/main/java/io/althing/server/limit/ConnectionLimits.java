@@ -38,6 +38,8 @@ public final class ConnectionLimits {
     private long refused;
     private long nextLineNanos = System.nanoTime();
 
+    private final ChannelGroup admitted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+
     /// Open connections with gRPC.
     private final ChannelGroup grpc = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
@@ -76,8 +78,22 @@ public final class ConnectionLimits {
             }
             channel.closeFuture().addListener(done -> release(address));
         }
+        admitted.add(channel);
         channel.pipeline().addFirst(new FlowControl(memory, channel));
         return true;
+    }
+
+    /// Closes each HTTP/1.1 connection after its current response, and waits for that at most this long. A
+    /// client that loses its connection earlier cannot know whether its request was executed.
+    public void finishHttp(long millisMax) {
+        var closing = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+        for (Channel channel : admitted) {
+            if (channel.pipeline().get(RequestSequence.class) instanceof RequestSequence requests) {
+                closing.add(channel);
+                channel.eventLoop().execute(() -> requests.closeAfterResponse(channel));
+            }
+        }
+        closing.newCloseFuture().awaitUninterruptibly(millisMax);
     }
 
     public void addGrpc(Channel channel) {

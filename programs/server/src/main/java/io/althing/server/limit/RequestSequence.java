@@ -1,9 +1,13 @@
 package io.althing.server.limit;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +26,7 @@ public final class RequestSequence extends ChannelDuplexHandler {
     private final ArrayDeque<Request> waiting = new ArrayDeque<>(2);
     private boolean isResponding;
     private boolean isNextScheduled;
+    private boolean isLastResponse;
     private long currentBytes;
 
     /// @param deadline ends with each request that has arrived
@@ -34,6 +39,15 @@ public final class RequestSequence extends ChannelDuplexHandler {
     /// Whether a client waits for a response, which may take any time.
     public boolean isBusy() {
         return isResponding || !waiting.isEmpty();
+    }
+
+    /// Closes the connection after the response that the client waits for; at once if there is none.
+    /// Must run on the event loop of the connection.
+    void closeAfterResponse(Channel channel) {
+        isLastResponse = true;
+        if (!isBusy()) {
+            channel.close();
+        }
     }
 
     @Override
@@ -63,6 +77,14 @@ public final class RequestSequence extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+        if (isLastResponse && message instanceof HttpResponse response) {
+            HttpUtil.setKeepAlive(response, false);
+        }
+        if (isLastResponse && message instanceof LastHttpContent) {
+            // The connection stays busy, so no further request begins.
+            context.write(message, promise.unvoid()).addListener(ChannelFutureListener.CLOSE);
+            return;
+        }
         if (isResponding && message instanceof LastHttpContent) {
             isResponding = false;
             flow.hold(-currentBytes);

@@ -287,7 +287,9 @@ public final class ClientListener implements AutoCloseable {
     @Override
     public void close() {
         metrics.forEach(MetricsListener::close);
-        protocolListener.close();
+        protocolListener.closePorts();
+        connectionLimits.finishHttp(STOP_MILLIS);
+        protocolListener.closeConnections();
         // Clients receive GOAWAY, and requests under way their responses; streams never end.
         protocolServers.values().forEach(servers::addAll);
         servers.forEach(Server::shutdown);

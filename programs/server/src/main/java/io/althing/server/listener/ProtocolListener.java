@@ -232,9 +232,13 @@ final class ProtocolListener {
                 .toList();
     }
 
-    /// Closes the ports first, then the connections, after what has been written to them.
-    void close() {
+    /// Refuses new connections.
+    void closePorts() {
         ports.values().forEach(opened -> opened.forEach(port -> port.close().awaitUninterruptibly()));
+    }
+
+    /// Closes the connections, after what has been written to them.
+    void closeConnections() {
         connections.values().forEach(open -> open.close().awaitUninterruptibly(CLOSE_MILLIS_MAX));
     }
 }

@@ -221,6 +221,7 @@ public final class RunningProtocols implements AutoCloseable {
 
     /// Tells clients to go to another member, before their connections are closed.
     public void drain() {
+        protocols().forEach(Protocol::deregister);
         context.drain();
         protocols().forEach(Protocol::drain);
     }

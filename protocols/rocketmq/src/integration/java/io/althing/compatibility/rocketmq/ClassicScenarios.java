@@ -109,6 +109,65 @@ public final class ClassicScenarios implements AutoCloseable {
         assertThat(received.getDelayTimeLevel()).isEqualTo(1);
     }
 
+    public void delayedMessagesReachAnOrderlyConsumerInOrderFromTheirQueue() throws Exception {
+        var producer = clients.producer(name, 4);
+        var expected = new ArrayList<String>();
+        for (int number = 0; number < 12; number++) {
+            var sent = message(name, Integer.toString(number));
+            sent.setDelayTimeLevel(1);
+            var result = producer.send(sent, (queues, _, _) -> queues.get(2), "");
+            assertThat(result.getMessageQueue().getQueueId()).isEqualTo(2);
+            expected.add(number + " from queue 2");
+        }
+        var received = new LinkedBlockingQueue<String>();
+        var consumer = clients.consumer(name);
+        consumer.subscribe(name, "*");
+        consumer.registerMessageListener((MessageListenerOrderly) (messages, _) -> {
+            messages.forEach(each -> received.add(withQueue(each)));
+            return ConsumeOrderlyStatus.SUCCESS;
+        });
+        consumer.start();
+
+        assertThat(take(received, 12)).isEqualTo(expected);
+    }
+
+    public void committedMessagesArriveFromTheQueuesThatTheirResultsNamed() throws Exception {
+        clients.producer(name, 4);
+        var producer = transactionProducer();
+        var expected = new ArrayList<String>();
+        for (int number = 0; number < 8; number++) {
+            var result = producer.sendMessageInTransaction(
+                    message(name, number + " commit"), LocalTransactionState.COMMIT_MESSAGE);
+            expected.add(
+                    number + " commit from queue " + result.getMessageQueue().getQueueId());
+        }
+
+        assertThat(take(clients.listen(name, name, "*"), 8))
+                .map(ClassicScenarios::withQueue)
+                .containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    public void theBrokersOfAllMembersShareTheQueuesAndConsumersSeeThemOnce() throws Exception {
+        var producer = clients.producer(name, 2);
+        var queues = producer.fetchPublishMessageQueues(name);
+        assertThat(queues).map(each -> each.getQueueId()).containsExactly(0, 1, 0, 1, 0, 1);
+        for (int i = 0; i < queues.size(); i++) {
+            assertThat(producer.send(message(name, "order"), queues.get(i)).getQueueOffset())
+                    .isEqualTo(i / 2);
+        }
+        var consumer = clients.consumer(name);
+        consumer.subscribe(name, "*");
+
+        assertThat(take(listen(consumer), 6))
+                .map(each -> each.getQueueId() + "@" + each.getQueueOffset())
+                .doesNotHaveDuplicates();
+        assertThat(queuesOf(consumer, name)).isEqualTo(2);
+    }
+
+    private static String withQueue(MessageExt message) {
+        return body(message) + " from queue " + message.getQueueId();
+    }
+
     public void aMessageThatFailsIsRetriedAndThenIsADeadLetter() throws Exception {
         var producer = clients.producer(name, 2);
         String id = producer.send(message(name, "poison")).getMsgId();
@@ -177,8 +236,7 @@ public final class ClassicScenarios implements AutoCloseable {
         var ofFirst = listen(first);
         var ofSecond = listen(second);
         Polling.await("each has two queues", LONG, () -> queuesOf(first, name) == 2 && queuesOf(second, name) == 2);
-        var queues = producer.fetchPublishMessageQueues(name);
-        for (var queue : queues) {
+        for (var queue : producer.fetchPublishMessageQueues(name).subList(0, 4)) {
             producer.send(message(name, "shared-" + queue.getQueueId()), queue);
         }
         assertThat(Stream.concat(bodies(ofFirst, 2).stream(), bodies(ofSecond, 2).stream()))
@@ -204,7 +262,7 @@ public final class ClassicScenarios implements AutoCloseable {
             all.add(listen(consumer));
             Polling.await("it has all queues", LONG, () -> queuesOf(consumer, name) == 2);
         }
-        for (var queue : producer.fetchPublishMessageQueues(name)) {
+        for (var queue : producer.fetchPublishMessageQueues(name).subList(0, 2)) {
             producer.send(message(name, "news-" + queue.getQueueId()), queue);
         }
         for (var received : all) {

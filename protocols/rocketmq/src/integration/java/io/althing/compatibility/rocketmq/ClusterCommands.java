@@ -16,6 +16,7 @@ import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.testkit.LeaderChoice;
+import io.althing.testkit.RestartingCluster;
 import io.althing.testkit.TestCluster;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,13 +25,19 @@ import java.util.function.UnaryOperator;
 /// Runs a cluster for [RocketMqCluster], with class loaders that do not have the client. They share only
 /// classes of the JDK, so requests are texts.
 public final class ClusterCommands implements UnaryOperator<String> {
+    static final String CLASSIC_PORT = "rocketmq-classic-listen-urls";
 
     private final TestCluster cluster;
+    private final RestartingCluster restart;
 
     public ClusterCommands(boolean createsTopics) {
-        cluster = TestCluster.inJvm(3, "--bcrypt-cost=4", "--rocketmq-create-topics=" + createsTopics)
-                .withProtocols("rocketmq")
-                .startAll();
+        cluster = start(TestCluster.inJvm(3, "--bcrypt-cost=4", "--rocketmq-create-topics=" + createsTopics));
+        restart = new RestartingCluster(cluster);
+    }
+
+    static TestCluster start(TestCluster members) {
+        return RestartingCluster.startAdvertising(
+                members.withProtocols("rocketmq"), "--rocketmq-advertised-addresses", CLASSIC_PORT);
     }
 
     @Override
@@ -39,7 +46,7 @@ public final class ClusterCommands implements UnaryOperator<String> {
         try {
             return switch (words[0]) {
                 case "endpoints" -> String.join(";", cluster.protocolAddresses("rocketmq-listen-urls"));
-                case "name-servers" -> String.join(";", cluster.protocolAddresses("rocketmq-classic-listen-urls"));
+                case "name-servers" -> String.join(";", cluster.protocolAddresses(CLASSIC_PORT));
                 case "client-url" -> cluster.endpoint(cluster.leader()).toString();
                 case "create-topic" -> {
                     var topic = new Topic(
@@ -69,6 +76,10 @@ public final class ClusterCommands implements UnaryOperator<String> {
                 }
                 case "restart" -> {
                     cluster.restart(Integer.parseInt(words[1]));
+                    yield "";
+                }
+                case "restart-step" -> {
+                    restart.step();
                     yield "";
                 }
                 case "admit-anonymous" -> admitAnonymous();

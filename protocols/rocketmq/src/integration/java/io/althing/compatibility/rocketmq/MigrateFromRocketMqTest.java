@@ -130,6 +130,32 @@ class MigrateFromRocketMqTest {
     }
 
     @Test
+    void delayedMessagesKeepTheirQueue() throws Exception {
+        Path file = store("delayed", 0, 0);
+        Files.writeString(
+                folder.resolve("config/topics.json"),
+                "{\"topicConfigTable\":{\"delayed\":{\"perm\":6,\"readQueueNums\":4}}}");
+        var log = ByteBuffer.allocate(4_096);
+        for (int offset = 0; offset < 4; offset++) {
+            var host = new InetSocketAddress("127.0.0.1", 1);
+            var message = new MessageExt(0, 1, host, 1, host, "");
+            message.setTopic("SCHEDULE_TOPIC_XXXX");
+            message.setQueueOffset(offset);
+            message.setBody(("order-" + offset).getBytes(UTF_8));
+            MessageAccessor.putProperty(message, "REAL_TOPIC", "delayed");
+            MessageAccessor.putProperty(message, "REAL_QID", "2");
+            log.put(MessageDecoder.encode(message, false));
+        }
+        Files.write(file, log.array());
+
+        migrate(0, cluster, folder.toString());
+
+        assertThat(althing.topic("delayed").fetch(2, 0, 10, 0, Duration.ZERO).await())
+                .extracting(ReceivedMessage::text)
+                .containsExactly("order-0", "order-1", "order-2", "order-3");
+    }
+
+    @Test
     void damagedAndForeignFilesAreRefusedBeforeAnythingIsWritten() throws Exception {
         assertThat(migrate(1, cluster, folder.toString())).contains("is no store of a RocketMQ broker");
         Path log = store("damaged", 4, 0);

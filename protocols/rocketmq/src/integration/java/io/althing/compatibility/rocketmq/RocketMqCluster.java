@@ -116,6 +116,11 @@ final class RocketMqCluster implements AutoCloseable {
         commands.apply("restart " + member);
     }
 
+    /// Does the next step of a rolling restart.
+    void restartStep() {
+        commands.apply("restart-step");
+    }
+
     @Override
     public void close() throws IOException {
         commands.apply("close");

@@ -10,6 +10,7 @@ import io.althing.platform.grpc.CatchUpInterceptor;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.rocketmq.classic.BrokerAddresses;
 import io.althing.protocol.rocketmq.classic.ClassicBroker;
 import io.althing.protocol.rocketmq.client.AccessKeyPage;
 import io.althing.protocol.rocketmq.client.ClientSessions;
@@ -46,7 +47,7 @@ final class RocketMqProtocol implements Protocol {
     private final AccessKeyPage accessKeys;
     private final ScheduledFuture<?> checks;
 
-    RocketMqProtocol(ProtocolContext context, boolean createsTopics, String brokerAddress) {
+    RocketMqProtocol(ProtocolContext context, boolean createsTopics, BrokerAddresses brokerAddresses) {
         InstantSource clock = context.member().clusterClock();
         var access = MessagingAccess.of(context);
         var settings = new ServerSettings(access);
@@ -72,7 +73,7 @@ final class RocketMqProtocol implements Protocol {
                 .onChange(() -> sessions.endUnless(
                         caller -> context.authentication("rocketmq").admits(RocketMqAuthenticator.ACCESS, caller)));
         this.accessKeys = new AccessKeyPage(context);
-        this.classic = new ClassicBroker(context, createsTopics, brokerAddress);
+        this.classic = new ClassicBroker(context, createsTopics, brokerAddresses);
         access.producers()
                 .findIn(() -> Stream.concat(sessions.producers().stream(), classic.producers())
                         .toList());

@@ -17,6 +17,7 @@ import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.platform.SoloServer;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.protocol.rocketmq.classic.BrokerAddresses;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
@@ -41,7 +42,8 @@ final class RocketMqFixture extends SoloServer {
     private final ManagedChannel channel;
 
     RocketMqFixture(boolean createsTopics) throws Exception {
-        protocol = closedLater(new RocketMqProtocol(context, createsTopics, ""));
+        protocol =
+                closedLater(new RocketMqProtocol(context, createsTopics, new BrokerAddresses(context, "", Map.of())));
         context.controllers().start("messaging", new MessagingFeature().controllers());
         String name = UUID.randomUUID().toString();
         var builder = InProcessServerBuilder.forName(name).directExecutor();

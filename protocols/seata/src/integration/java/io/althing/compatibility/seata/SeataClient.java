@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -37,6 +38,23 @@ final class SeataClient {
         if (loader == null) {
             loader = new URLClassLoader(classPath(), ClassLoader.getPlatformClassLoader());
         }
+        run(loader, program, arguments, event);
+    }
+
+    /// Runs a program with other settings. The client reads them only once, so it is loaded again.
+    static void runWith(
+            Map<String, String> settings, Class<? extends BiConsumer<List<String>, Runnable>> program, Runnable event)
+            throws Exception {
+        settings.forEach(System::setProperty);
+        try {
+            run(new URLClassLoader(classPath(), ClassLoader.getPlatformClassLoader()), program, List.of(), event);
+        } finally {
+            settings.keySet().forEach(System::clearProperty);
+        }
+    }
+
+    private static void run(ClassLoader loader, Class<?> program, List<String> arguments, Runnable event)
+            throws Exception {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(loader);

@@ -4,7 +4,7 @@ import io.althing.feature.registry.service.OwnServices;
 import io.althing.feature.transactions.service.ParticipantCallers;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.controller.ControllerSpec;
+import io.althing.platform.controller.MemberControllers;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.metrics.PrometheusText;
@@ -23,9 +23,10 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.timeout.IdleStateHandler;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /// Serves Seata's clients.
 final class SeataProtocol implements Protocol {
@@ -33,6 +34,11 @@ final class SeataProtocol implements Protocol {
     @Limit(of = "idle connection", unit = Limit.Unit.SECONDS, beyond = "it is closed")
     private static final int IDLE_SECONDS_MAX = 60;
 
+    private static final String REGISTRATION = "seata-registration";
+    private static final long NOTICE_MILLIS = 2_000;
+
+    private final MemberControllers controllers;
+    private final boolean isRegistered;
     private final SeataEnvironment environment;
     private final PartialFrames partialFrames = PartialFrames.ofThisMachine();
 
@@ -41,11 +47,24 @@ final class SeataProtocol implements Protocol {
         var participants = environment.participants();
         ParticipantCallers.of(context).register(BranchTarget.SCHEME, participants);
         OwnServices.of(context).offer(Coordinator.SERVICE, coordinator.address());
-        List<ControllerSpec> controllers = new ArrayList<>(List.of(CallsForLeader.spec(participants)));
-        if (!coordinator.registries().isEmpty()) {
-            controllers.add(CoordinatorRegistration.spec(coordinator));
+        this.controllers = context.controllers();
+        this.isRegistered = !coordinator.registries().isEmpty();
+        controllers.start("seata", List.of(CallsForLeader.spec(participants)));
+        if (isRegistered) {
+            controllers.start(REGISTRATION, List.of(CoordinatorRegistration.spec(coordinator)));
         }
-        context.controllers().start("seata", controllers);
+    }
+
+    /// Clients do not retry most requests, so this member serves until they have learned that it has left
+    /// the registries. They do not confirm that, so the wait has a fixed length, as in Seata's server.
+    @Override
+    public void deregister() {
+        controllers.stop(REGISTRATION);
+        if (isRegistered && environment.requests().sum() > 0) {
+            new CompletableFuture<>()
+                    .completeOnTimeout(null, NOTICE_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
     }
 
     @Override

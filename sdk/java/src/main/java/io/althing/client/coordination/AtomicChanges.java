@@ -79,6 +79,16 @@ public final class AtomicChanges {
         return this;
     }
 
+    /// Adds a message that enters a chosen queue at the given time, at most a year from now.
+    ///
+    /// @param queue the number of the queue, from 0; the commit fails if the topic has no such queue
+    public AtomicChanges publishAt(String topic, int queue, Instant time, NewMessage message) {
+        request.addMessages(topics.request(topic, List.of(message)).toBuilder()
+                .setQueue(queue)
+                .setDeliverAtMillis(time.toEpochMilli()));
+        return this;
+    }
+
     /// Adds the release of a lock. If the lock has been lost, the commit fails and changes nothing.
     ///
     /// @throws IllegalArgumentException unless the grant holds exactly one exclusive lock

@@ -23,6 +23,7 @@ import io.althing.platform.state.Table;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What [MessagingOperation.RunDue] does: a bounded amount of what is due.
@@ -125,6 +126,7 @@ final class DueMessages {
         long knownRevision = Long.MAX_VALUE;
         var messages = new ArrayList<Message>();
         long account = 0;
+        Integer queue = null;
         int bytes = 0;
         boolean isFirst = true;
         var due = SCHEDULED.all().through(keys.timeMillis());
@@ -135,9 +137,10 @@ final class DueMessages {
             isFirst = false;
             ScheduledMessage next = row.value();
             long sender = keys.accountOf(SCHEDULED.bytesOf(row.key()));
-            if (sender != account) {
-                send(topic, messages, account);
+            if (sender != account || !Objects.equals(queue, next.queue())) {
+                send(topic, queue, messages, account);
                 account = sender;
+                queue = next.queue();
             }
             SCHEDULED.delete(keys, row.key());
             // Without this, most of the time for a million messages would go to reading their topic.
@@ -147,7 +150,7 @@ final class DueMessages {
                     continue;
                 }
                 if (topic != null && !topic.equals(found)) {
-                    send(topic, messages, account);
+                    send(topic, queue, messages, account);
                 }
                 topic = found;
                 knownRevision = row.createRevision();
@@ -155,13 +158,13 @@ final class DueMessages {
             messages.add(next.message());
             bytes += next.message().sizeBytes();
         }
-        send(topic, messages, account);
+        send(topic, queue, messages, account);
     }
 
     /// The messages go on counting as stored bytes of their sender. Empties the list.
-    private void send(@Nullable Topic topic, List<Message> messages, long account) {
+    private void send(@Nullable Topic topic, @Nullable Integer queue, List<Message> messages, long account) {
         if (topic != null && !messages.isEmpty()) {
-            keys.onAccount(account, () -> writer.send(topic, messages));
+            keys.onAccount(account, () -> writer.send(topic, queue, messages));
             messages.clear();
         }
     }

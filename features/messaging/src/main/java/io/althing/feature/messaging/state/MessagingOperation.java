@@ -124,9 +124,6 @@ public sealed interface MessagingOperation extends Validated
                         "a request sends 1 to " + MESSAGES_MAX + " messages, not " + messages.size());
             }
             MessagingNames.checkText("name of a producer", producer, PRODUCER_LENGTH_MAX);
-            if (queue != null && deliverAtMillis != 0) {
-                throw new IllegalArgumentException("the cluster chooses the queue of a message for later: name none");
-            }
             if (sequence < 0 || deliverAtMillis < 0) {
                 throw new IllegalArgumentException("neither the sequence nor the time of a message can be negative");
             }
@@ -138,9 +135,20 @@ public sealed interface MessagingOperation extends Validated
     /// @param id of the transaction, unique; 1 to 128 characters
     /// @param checkAfterMillis after which time without decision the sender is asked; at most a day
     /// @param sender the id of the client to ask; at most 512 characters, empty if it has none
-    record Prepare(String id, String topic, Message message, long checkAfterMillis, String sender)
-            implements MessagingOperation {
+    /// @param queue the queue that receives the message after its commit; null lets the cluster choose
+    record Prepare(
+            String id,
+            String topic,
+            Message message,
+            long checkAfterMillis,
+            String sender,
+            @Nullable Integer queue) implements MessagingOperation {
         static final int SENDER_LENGTH_MAX = 512;
+
+        /// Lets the cluster choose the queue.
+        public Prepare(String id, String topic, Message message, long checkAfterMillis, String sender) {
+            this(id, topic, message, checkAfterMillis, sender, null);
+        }
 
         /// Without the id of a sender.
         public Prepare(String id, String topic, Message message, long checkAfterMillis) {

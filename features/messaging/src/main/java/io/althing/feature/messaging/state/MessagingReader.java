@@ -5,7 +5,6 @@ import static io.althing.feature.messaging.state.entry.MessagingTables.BLOCKED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.CHECKS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.DELIVERIES;
 import static io.althing.feature.messaging.state.entry.MessagingTables.GROUPS;
-import static io.althing.feature.messaging.state.entry.MessagingTables.MEMBERS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.PREPARED;
 import static io.althing.feature.messaging.state.entry.MessagingTables.PRODUCERS;
 import static io.althing.feature.messaging.state.entry.MessagingTables.QUEUES;
@@ -308,7 +307,8 @@ public final class MessagingReader {
                 DELIVERIES.where(topic, group).count(keys),
                 RETRIES.where(generation).count(keys),
                 BLOCKED.where(generation).count(keys),
-                WAITERS.where(topic, group).count(keys) + MEMBERS.where(group).count(keys),
+                WAITERS.where(topic, group).count(keys)
+                        + new OffsetReader(this).memberIds(group).size(),
                 subscription.filter());
     }
 

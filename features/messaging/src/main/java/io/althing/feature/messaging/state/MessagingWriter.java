@@ -78,12 +78,13 @@ final class MessagingWriter {
             case MessagingOperation.Prepare prepare -> {
                 var topic = reader.requireTopic(prepare.topic());
                 check(topic, TopicType.TRANSACTIONAL);
+                checkQueue(topic, prepare.queue());
                 topics.checkQuota(topic, List.of(prepare.message()));
                 prepared.prepare(prepare);
             }
             case MessagingOperation.EndPrepared(var id, var isCommit) -> {
                 if (prepared.end(id, isCommit) instanceof PreparedEntry.Open committed) {
-                    send(reader.requireTopic(committed.topic()), List.of(committed.message()));
+                    send(reader.requireTopic(committed.topic()), committed.queue(), List.of(committed.message()));
                 }
             }
             case MessagingOperation.TakeCheck(var id, var checks) -> prepared.takeCheck(id, checks);
@@ -119,6 +120,12 @@ final class MessagingWriter {
         }
     }
 
+    private void checkQueue(Topic topic, @Nullable Integer queue) {
+        if (queue != null) {
+            reader.requireQueue(topic.name(), queue);
+        }
+    }
+
     private static TopicType type(Publish publish, Message message) {
         return publish.deliverAtMillis() != 0
                 ? TopicType.DELAYED
@@ -128,9 +135,7 @@ final class MessagingWriter {
     private Published publish(Publish publish) {
         var topic = reader.requireTopic(publish.topic());
         Integer queue = publish.queue();
-        if (queue != null) {
-            reader.requireQueue(topic.name(), queue);
-        }
+        checkQueue(topic, queue);
         var messages = queue != null && topic.type() == TopicType.ORDERED
                 ? publish.messages().stream()
                         .map(each -> each.orderKey().isEmpty() ? each.withOrderKey("queue-" + queue) : each)
@@ -143,14 +148,8 @@ final class MessagingWriter {
             return new Published(List.of(), topics.scheduledBy(publish.producer(), publish.sequence()), true);
         }
         topics.checkQuota(topic, messages);
-        if (queue != null) {
-            long offset = queues.append(topic, queue, messages);
-            serve(topic);
-            var positions = IntStream.range(0, messages.size()).mapToObj(i -> new Position(queue, offset + i));
-            return new Published(positions.toList(), 0, false);
-        }
-        if (publish.deliverAtMillis() <= keys.timeMillis()) {
-            return new Published(send(topic, publish.messages()), 0, false);
+        if (publish.deliverAtMillis() <= keys.timeMillis() && !wouldOvertake(publish)) {
+            return new Published(send(topic, queue, messages), 0, false);
         }
         long first = 0;
         for (Message message : publish.messages()) {
@@ -159,7 +158,7 @@ final class MessagingWriter {
             SCHEDULED.put(
                     keys,
                     new ScheduledKey(publish.deliverAtMillis(), number),
-                    new ScheduledMessage(topic.name(), message));
+                    new ScheduledMessage(topic.name(), message, queue));
         }
         if (!publish.producer().isEmpty()) {
             topics.rememberScheduled(publish.producer(), publish.sequence(), first);
@@ -167,9 +166,27 @@ final class MessagingWriter {
         return new Published(List.of(), first, false);
     }
 
+    /// Returns whether messages for a chosen queue, whose time has already come, must wait for earlier
+    /// messages that are due but not sent yet.
+    private boolean wouldOvertake(Publish publish) {
+        return publish.queue() != null
+                && publish.deliverAtMillis() != 0
+                && !SCHEDULED.all().through(publish.deliverAtMillis()).isEmpty(keys);
+    }
+
     /// Adds messages to a topic, and gives them to the consumers that wait.
-    List<Position> send(Topic topic, List<Message> messages) {
-        var positions = queues.append(topic, messages);
+    ///
+    /// @param queue the queue that the sender has chosen; null if the cluster chooses
+    List<Position> send(Topic topic, @Nullable Integer queue, List<Message> messages) {
+        List<Position> positions;
+        if (queue == null) {
+            positions = queues.append(topic, messages);
+        } else {
+            long offset = queues.append(topic, queue, messages);
+            positions = IntStream.range(0, messages.size())
+                    .mapToObj(i -> new Position(queue, offset + i))
+                    .toList();
+        }
         serve(topic);
         return positions;
     }

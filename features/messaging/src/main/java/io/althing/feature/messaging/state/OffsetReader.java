@@ -36,8 +36,9 @@ public final class OffsetReader {
 
     /// Returns the ids of the members of a group, in order.
     public List<String> memberIds(String group) {
-        return MEMBERS.where(group).keys(keys, GroupMember.MEMBERS_MAX).stream()
+        return MEMBERS.where(group).keys(keys, GroupMember.MEMBERS_MAX * GroupMember.CONNECTIONS_MAX).stream()
                 .map(MessagingTables.MemberKey::client)
+                .distinct()
                 .toList();
     }
 
@@ -50,8 +51,7 @@ public final class OffsetReader {
 
     /// Returns whether a client has joined a group with this description and this lease.
     public boolean isMember(String group, String client, GroupMember member, long lease) {
-        var row = MEMBERS.row(keys, new MessagingTables.MemberKey(group, client));
-        return row != null && row.lease() == lease && row.value().equals(member);
+        return member.equals(MEMBERS.get(keys, new MessagingTables.MemberKey(group, client, lease)));
     }
 
     /// Returns the last move in each queue, as long as the members of that time are connected.

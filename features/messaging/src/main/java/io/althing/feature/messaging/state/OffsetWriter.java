@@ -50,12 +50,8 @@ final class OffsetWriter {
     Result execute(OffsetOperation operation) {
         switch (operation) {
             case JoinGroup join -> join(join);
-            case LeaveGroup(var group, var client, var lease) -> {
-                var row = MEMBERS.row(keys, new MemberKey(group, client));
-                if (row != null && row.lease() == lease) {
-                    MEMBERS.delete(keys, row.key());
-                }
-            }
+            case LeaveGroup(var group, var client, var lease) ->
+                MEMBERS.delete(keys, new MemberKey(group, client, lease));
             case CommitOffset commit -> commit(commit);
             case LockQueues lock -> {
                 return new MessagingResponse.Locked(lock(lock));
@@ -75,8 +71,13 @@ final class OffsetWriter {
         if (!keys.hasLease(join.lease())) {
             throw MessagingRefusal.NO_SUCH_LEASE.because("the lease of the consumer has ended");
         }
-        var key = new MemberKey(join.group(), join.client());
-        if (!MEMBERS.contains(keys, key) && MEMBERS.where(join.group()).count(keys) >= GroupMember.MEMBERS_MAX) {
+        var key = new MemberKey(join.group(), join.client(), join.lease());
+        long connections = MEMBERS.where(join.group(), join.client()).count(keys);
+        if (connections >= GroupMember.CONNECTIONS_MAX && !MEMBERS.contains(keys, key)) {
+            throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the consumer " + join.client() + " has "
+                    + GroupMember.CONNECTIONS_MAX + " connections: give each consumer its own instanceName");
+        }
+        if (connections == 0 && new OffsetReader(reader).memberIds(join.group()).size() >= GroupMember.MEMBERS_MAX) {
             throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the group " + join.group() + " has "
                     + GroupMember.MEMBERS_MAX + " consumers: stop some, as each queue is read by only one");
         }
@@ -141,7 +142,7 @@ final class OffsetWriter {
                     keys,
                     new MessagingTables.ScheduledKey(
                             Delays.end(keys, back.delayMillis(), Delays.RETRY_MAX), writer.number()),
-                    new MessagingTables.ScheduledMessage(retries.name(), message));
+                    new MessagingTables.ScheduledMessage(retries.name(), message, null));
         }
     }
 
@@ -161,7 +162,7 @@ final class OffsetWriter {
         if (MEMBERS.where(group).isEmpty(keys) && (isTaken || !TOPICS.contains(keys, ConsumerGroup.retries(group)))) {
             return false;
         }
-        writer.send(retries(group), List.of(deadLetter.message().withRetries(0)));
+        writer.send(retries(group), null, List.of(deadLetter.message().withRetries(0)));
         new QueueWriter(keys).deleteDeadLetter(group, deadLetter.position().offset());
         return true;
     }

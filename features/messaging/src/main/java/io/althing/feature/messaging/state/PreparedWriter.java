@@ -41,7 +41,9 @@ final class PreparedWriter {
         }
         long checkMillis = Delays.end(keys, prepare.checkAfterMillis(), Delays.ANSWER_MAX);
         PREPARED.put(
-                keys, prepare.id(), new Open(prepare.topic(), prepare.sender(), prepare.message(), 0, checkMillis));
+                keys,
+                prepare.id(),
+                new Open(prepare.topic(), prepare.sender(), prepare.message(), 0, checkMillis, prepare.queue()));
         new DueTask.ForgetPrepared(prepare.id()).runAt(keys.timeAfter(KEPT_MILLIS), keys);
     }
 
@@ -77,7 +79,7 @@ final class PreparedWriter {
                 id,
                 checks >= CHECKS_MAX
                         ? open.decided(false)
-                        : new Open(open.topic(), open.sender(), open.message(), checks + 1, checkMillis));
+                        : new Open(open.topic(), open.sender(), open.message(), checks + 1, checkMillis, open.queue()));
     }
 
     private static RefusalException decided(String id) {

@@ -78,6 +78,35 @@ class OffsetConsumersTest {
     }
 
     @Test
+    void aConsumerStaysInItsGroupUntilItsLastConnectionEnds() {
+        long first = fixture.lease();
+        long second = fixture.lease();
+        fixture.done(new JoinGroup(GROUP, "one", MEMBER, first), new JoinGroup(GROUP, "one", MEMBER, second));
+        assertThat(reader().memberIds(GROUP)).containsExactly("one");
+
+        fixture.apply(new Command.RevokeLease(second));
+        assertThat(reader().memberIds(GROUP)).containsExactly("one");
+
+        fixture.apply(new Command.RevokeLease(first));
+        assertThat(reader().memberIds(GROUP)).isEmpty();
+    }
+
+    @Test
+    void aMessageWhoseTimeHasComeDoesNotOvertakeAnEarlierOneInItsQueue() {
+        fixture.done(new MessagingOperation.SaveTopic(Topic.of("later", TopicType.ANY, 4), true));
+        long dueMillis = fixture.nowMillis + 1_000;
+        fixture.done(new Publish("later", List.of(message("a", "")), "", 0, dueMillis).inQueue(2));
+        fixture.nowMillis = dueMillis + 1;
+
+        fixture.done(new Publish("later", List.of(message("b", "")), "", 0, dueMillis).inQueue(2));
+        fixture.done(new MessagingOperation.RunDue());
+
+        assertThat(fixture.reader().messages("later", 2, 0, 10, 1_000))
+                .extracting(each -> each.message().body().toString())
+                .containsExactly("a", "b");
+    }
+
+    @Test
     void aQueueHasOneHolderAndRenewalsLeaveNoLeasesBehind() {
         assertThat(lock("one", false, FIRST, new QueueKey(TOPIC, 2))).containsExactly(FIRST);
         assertThat(lock("other", false, FIRST, SECOND)).containsExactly(SECOND);

@@ -3,6 +3,7 @@ package io.althing.cli.migrate.rocketmq;
 import com.google.gson.JsonObject;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.Part;
+import io.althing.cli.migrate.rocketmq.SourceCatalog.ReadQueue;
 import io.althing.client.Althing;
 import io.althing.client.messaging.NewMessage;
 import java.io.IOException;
@@ -10,7 +11,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.stream.IntStream;
 
 /// Messages and retries that wait for their time. The cluster does not list such messages, so each is written
 /// together with a key, by which a second run recognises it.
@@ -24,7 +25,9 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
             List.of(1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200);
 
     /// Does not keep the message, as there can be millions.
-    record Delayed(String key, String topic, Instant due, SourceQueue queue, long offset) {}
+    ///
+    /// @param targetQueue the queue of the topic in the cluster
+    record Delayed(String key, String topic, int targetQueue, Instant due, SourceQueue queue, long offset) {}
 
     /// What a broker has delivered to its topics.
     ///
@@ -37,12 +40,12 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
     }
 
     private final Althing althing;
-    private final Set<String> topics;
+    private final Map<String, List<ReadQueue>> topics;
     private final Inventory inventory;
     private final Map<String, Delayed> all = new LinkedHashMap<>();
 
-    /// @param topics that move
-    DelayedMessages(Althing althing, Set<String> topics, Inventory inventory) {
+    /// @param topics the topics that move, with their queues in the order that they get in the cluster
+    DelayedMessages(Althing althing, Map<String, List<ReadQueue>> topics, Inventory inventory) {
         this.althing = althing;
         this.topics = topics;
         this.inventory = inventory;
@@ -73,7 +76,8 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
     /// A broker stores a message with a distant time several times, and these have one key.
     private void add(SourceQueue queue, BrokerMessage message, long dueMillis) throws IOException {
         String topic = message.property("REAL_TOPIC");
-        if (!topics.contains(topic)) {
+        List<ReadQueue> targets = topics.get(topic);
+        if (targets == null) {
             inventory.omit("delayed messages of topics that do not move", topic, "they stay in RocketMQ");
             return;
         }
@@ -86,7 +90,19 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
         // An application can send one message twice within a millisecond.
         boolean isSecond = queue.topic().equals(BY_LEVEL) && all.containsKey(key);
         String unique = isSecond ? key + "/" + message.offset() : key;
-        all.putIfAbsent(unique, new Delayed(unique, topic, Instant.ofEpochMilli(dueMillis), queue, message.offset()));
+        int target = targetQueue(targets, queue.broker(), message.property("REAL_QID"));
+        all.putIfAbsent(
+                unique, new Delayed(unique, topic, target, Instant.ofEpochMilli(dueMillis), queue, message.offset()));
+    }
+
+    /// Returns the queue that receives the copies from a queue of a broker. If the broker no longer has that
+    /// queue, the message goes to the first one.
+    private static int targetQueue(List<ReadQueue> targets, SourceBroker broker, String number) {
+        return IntStream.range(0, targets.size())
+                .filter(i -> targets.get(i).queue().broker().equals(broker)
+                        && Integer.toString(targets.get(i).queue().number()).equals(number))
+                .findFirst()
+                .orElse(0);
     }
 
     @Override
@@ -119,6 +135,7 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
                     .putIfUnchanged(item.key(), new byte[0], 0)
                     .publishAt(
                             item.topic(),
+                            item.targetQueue(),
                             item.due(),
                             item.queue().from(item.offset()).iterator().next().convert())
                     .commit()

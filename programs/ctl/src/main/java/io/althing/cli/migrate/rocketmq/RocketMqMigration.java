@@ -81,7 +81,7 @@ public final class RocketMqMigration extends MigrateCommand {
         for (SourceBroker broker : brokers) {
             catalog.add(broker);
         }
-        var delayed = new DelayedMessages(althing, catalog.topics.keySet(), inventory);
+        var delayed = new DelayedMessages(althing, catalog.topics, inventory);
         for (var each : delivered) {
             delayed.add(each);
         }

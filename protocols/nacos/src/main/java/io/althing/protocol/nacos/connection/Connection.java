@@ -34,6 +34,9 @@ public final class Connection {
     /// Requests of the server without a response yet, by id.
     private final Map<String, Push> pushes = new HashMap<>();
 
+    /// Whether the client has connected after the member began to stop.
+    volatile boolean isTooLate;
+
     private Description description = Description.NONE;
     private @Nullable StreamObserver<Payload> stream;
     private long lastRequest;

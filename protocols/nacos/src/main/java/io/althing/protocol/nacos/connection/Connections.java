@@ -10,14 +10,18 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
+import java.util.ArrayList;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// The open connections. Calls find theirs with [#current].
 public final class Connections extends ServerTransportFilter implements ServerInterceptor {
+    private static final long MOVE_MILLIS_MAX = 2_000;
     private static final Attributes.Key<Connection> ATTRIBUTE = Attributes.Key.create("nacos-connection");
     private static final Context.Key<Connection> CURRENT = Context.key("nacos-connection");
 
@@ -25,6 +29,8 @@ public final class Connections extends ServerTransportFilter implements ServerIn
     private final ScheduledExecutorService timers;
     private final AtomicLong last = new AtomicLong();
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isDraining;
 
     /// @param member its name, for the ids of connections
     public Connections(String member, ScheduledExecutorService timers) {
@@ -37,6 +43,7 @@ public final class Connections extends ServerTransportFilter implements ServerIn
         String user = transport.get(AuthenticationInterceptor.CERTIFICATE_USER);
         var connection =
                 new Connection(member + "_" + last.incrementAndGet(), Objects.requireNonNullElse(user, ""), timers);
+        connection.isTooLate = isDraining;
         open.add(connection);
         return transport.toBuilder().set(ATTRIBUTE, connection).build();
     }
@@ -69,8 +76,22 @@ public final class Connections extends ServerTransportFilter implements ServerIn
         return open.size();
     }
 
-    /// Asks all clients to connect to another member.
+    /// Asks all clients to connect to another member, and waits until they have done so. A client keeps
+    /// sending requests here until its new connection is ready, and its retries have no pause: they would
+    /// all fail if this member stopped serving at once.
     public void moveClients() {
-        open.forEach(connection -> connection.send(new ConnectResetRequest()));
+        isDraining = true;
+        var ends = new ArrayList<CompletableFuture<?>>();
+        for (Connection connection : open) {
+            if (connection.isOpen()) {
+                var end = new CompletableFuture<Boolean>();
+                connection.onEnd(() -> end.complete(true));
+                connection.send(new ConnectResetRequest());
+                ends.add(end);
+            }
+        }
+        CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, MOVE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .join();
     }
 }

@@ -116,6 +116,9 @@ public final class GrpcServices {
         RequestHandler<?, ?> handler = handlers.get(payload.type());
         if (!member.isCaughtUp()) {
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is starting"));
+        } else if (connection.isTooLate) {
+            // A client that was asked to move can choose this member again. Now it tries the next one.
+            respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is stopping"));
         } else if (payload.type().equals(ServerCheckRequest.class.getSimpleName())) {
             // Clients begin with this request, and wait for its response.
             modulesReady.thenRun(() -> respond(call, new ServerCheckResponse(connection.id(), true)));

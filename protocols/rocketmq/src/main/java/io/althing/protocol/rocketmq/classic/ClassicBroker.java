@@ -47,12 +47,11 @@ public final class ClassicBroker {
     private final MqadminTopics topicCommands;
     private final MqadminGroups groupCommands;
 
-    /// @param brokerAddress `host:port` that routes name; empty for the one that a client has connected to
-    public ClassicBroker(ProtocolContext context, boolean createsTopics, String brokerAddress) {
+    public ClassicBroker(ProtocolContext context, boolean createsTopics, BrokerAddresses addresses) {
         var access = MessagingAccess.of(context);
         this.context = context;
         this.authenticator = new ClassicAuthenticator(context);
-        this.nameServer = new NameServer(access, createsTopics, brokerAddress);
+        this.nameServer = new NameServer(access, createsTopics, addresses);
         this.sends = new ClassicSends(context, createsTopics);
         this.groups = new ClassicGroups(context);
         this.offsets = new ClassicOffsets(access);

@@ -102,7 +102,13 @@ final class ClassicSends {
         }
         long deliverAtMillis = deliverAtMillis(sent);
         var publish = new Publish(topic, List.of(sent.message()), "", 0, deliverAtMillis);
-        return publish(call, topic, List.of(deliverAtMillis == 0 ? publish.inQueue(queue(request)) : publish));
+        return publish(
+                call,
+                topic,
+                List.of(publish.inQueue(
+                        deliverAtMillis == 0
+                                ? queue(request)
+                                : Integer.valueOf(noPosition(call).queue()))));
     }
 
     private static RemotingFrame withLongNames(RemotingFrame request) {
@@ -194,6 +200,8 @@ final class ClassicSends {
                 && access.read(call.caller(), isMissing).join();
     }
 
+    /// Returns the position that the response names for a message which enters its queue only later. The
+    /// message must then enter this queue.
     private static Position noPosition(ClassicCall call) {
         return new Position(Math.max(0, call.request().integer("queueId", 0)), 0);
     }
@@ -218,7 +226,8 @@ final class ClassicSends {
                 topic,
                 sent.message(),
                 1_000L * Math.clamp(seconds, 1, Integer.MAX_VALUE),
-                producer.clientId());
+                producer.clientId(),
+                noPosition(call).queue());
         return write(call, topic, prepare).thenApply(_ -> sent(call, List.of(number), noPosition(call)));
     }
 

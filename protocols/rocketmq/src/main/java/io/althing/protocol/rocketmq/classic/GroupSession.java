@@ -16,6 +16,7 @@ import io.althing.protocol.rocketmq.remoting.RemotingRequest;
 import io.althing.protocol.rocketmq.remoting.RemotingResult;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +34,9 @@ final class GroupSession {
 
     /// Far beyond what a filter may have. It only bounds the parts into which one is split.
     private static final int EXPRESSION_LENGTH_MAX = 32 << 10;
+
+    /// A consumer that reads here pulls or stores its offsets far more often.
+    private static final long UNUSED_NANOS = Duration.ofMinutes(1).toNanos();
 
     /// What a consumer wants of a topic.
     ///
@@ -87,6 +91,7 @@ final class GroupSession {
     private int members = List.of().hashCode();
     private long keptBytes;
     private long movedRevision;
+    private long usedNanos = System.nanoTime() - UNUSED_NANOS;
 
     GroupSession(ClassicCall call, String group, String client, StateAccess<MessagingRequest> state) {
         this.group = group;
@@ -151,13 +156,24 @@ final class GroupSession {
     }
 
     boolean isMoved(String topic, int queue) {
-        return moves.containsKey(new QueueKey(topic, queue));
+        return pendingMoves().containsKey(new QueueKey(topic, queue));
     }
 
     /// Returns the offset that the consumer has to be told now; null for none.
     @Nullable
     Long takeMove(String topic, int queue) {
-        return moves.remove(new QueueKey(topic, queue));
+        return pendingMoves().remove(new QueueKey(topic, queue));
+    }
+
+    /// A consumer has a session at every member, but reads at only one. When it begins to read here, it
+    /// has already followed the earlier moves at another member, and must not go back to them.
+    private synchronized Map<QueueKey, Long> pendingMoves() {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - usedNanos >= UNUSED_NANOS) {
+            moves.clear();
+        }
+        usedNanos = nowNanos;
+        return moves;
     }
 
     void close() {

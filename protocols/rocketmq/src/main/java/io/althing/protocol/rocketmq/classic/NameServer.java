@@ -5,69 +5,78 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.protocol.rocketmq.remoting.ClassicNames;
 import io.althing.protocol.rocketmq.remoting.RemotingReply;
-import io.netty.util.NetUtil;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Tells clients where topics are: at the member that they ask, as every member serves all topics.
+/// Tells clients where topics are. Every member serves all topics.
+///
+/// Consumers see one broker, `althing`, at the member that they ask, so each queue has one reader. A
+/// producer retries a send only at a broker with another name. So the route has one more broker for
+/// each other member, with the same queues, but only for writes.
 final class NameServer {
     static final int READ = 4;
     static final int READ_WRITE = 6;
+    private static final int WRITE = 2;
 
     private final MessagingAccess access;
     private final boolean createsTopics;
-    private final String brokerAddress;
+    private final BrokerAddresses addresses;
 
-    NameServer(MessagingAccess access, boolean createsTopics, String brokerAddress) {
+    NameServer(MessagingAccess access, boolean createsTopics, BrokerAddresses addresses) {
         this.access = access;
         this.createsTopics = createsTopics;
-        this.brokerAddress = brokerAddress;
+        this.addresses = addresses;
     }
 
     CompletableFuture<RemotingReply> route(ClassicCall call) {
         String name = ClassicNames.topic(call.request());
+        var local = call.connection().localAddress();
+        var onlyOwn = CompletableFuture.completedFuture(List.of(addresses.own(local)));
         if (name.equals(ClassicNames.CLUSTER) || createsTopics && name.equals(ClassicNames.TEMPLATE_TOPIC)) {
             // Tools find the broker by the name of its cluster. A producer takes as many queues as it wants.
-            return CompletableFuture.completedFuture(route(call, Topic.QUEUES_MAX, READ_WRITE));
+            return (name.equals(ClassicNames.CLUSTER) ? onlyOwn : addresses.all(local))
+                    .thenApply(brokers -> route(brokers, Topic.QUEUES_MAX, READ_WRITE));
         }
-        return access.read(call.caller(), ClassicCall.toSeeTopic(name), reader -> {
-            Topic topic = ClassicCall.topic(reader, name);
-            return route(call, topic.queues(), permissionOf(topic));
-        });
+        // A consumer must send its retries to the member that knows whether it is orderly.
+        boolean isOfConsumers = ConsumerGroup.isDeadLetters(name) || ClassicNames.groupOfRetries(name) != null;
+        return access.read(call.caller(), ClassicCall.toSeeTopic(name), reader -> ClassicCall.topic(reader, name))
+                .thenCompose(topic -> (isOfConsumers ? onlyOwn : addresses.all(local))
+                        .thenApply(brokers -> route(brokers, topic.queues(), permissionOf(topic))));
     }
 
     static int permissionOf(Topic topic) {
         return ConsumerGroup.isDeadLetters(topic.name()) ? READ : READ_WRITE;
     }
 
-    private RemotingReply route(ClassicCall call, int queues, int permission) {
-        var ofBroker = Map.of(
-                "brokerName", ClassicNames.BROKER,
-                "readQueueNums", queues,
-                "writeQueueNums", queues,
-                "perm", permission,
-                "topicSysFlag", 0);
-        return RemotingReply.ofJson(Map.of(
-                "brokerDatas", List.of(broker(call)), "queueDatas", List.of(ofBroker), "filterServerTable", Map.of()));
+    /// @param addresses of the brokers; consumers use only the first
+    private static RemotingReply route(List<String> addresses, int queues, int permission) {
+        var brokers = new ArrayList<Map<String, Object>>();
+        var queuesOfBrokers = new ArrayList<Map<String, Object>>();
+        for (int i = 0; i < addresses.size(); i++) {
+            String name = i == 0 ? ClassicNames.BROKER : ClassicNames.BROKER + "-send-" + i;
+            brokers.add(broker(name, addresses.get(i)));
+            // Producers take the number of a template's queues from readQueueNums.
+            queuesOfBrokers.add(Map.of(
+                    "brokerName", name,
+                    "readQueueNums", queues,
+                    "writeQueueNums", queues,
+                    "perm", i == 0 ? permission : WRITE,
+                    "topicSysFlag", 0));
+        }
+        return RemotingReply.ofJson(
+                Map.of("brokerDatas", brokers, "queueDatas", queuesOfBrokers, "filterServerTable", Map.of()));
     }
 
-    private Map<String, Object> broker(ClassicCall call) {
-        String address = brokerAddress.isEmpty()
-                ? NetUtil.toSocketAddressString(call.connection().localAddress())
-                : brokerAddress;
-        return Map.of(
-                "cluster",
-                ClassicNames.CLUSTER,
-                "brokerName",
-                ClassicNames.BROKER,
-                "brokerAddrs",
-                Map.of("0", address));
+    private static Map<String, Object> broker(String name, String address) {
+        return Map.of("cluster", ClassicNames.CLUSTER, "brokerName", name, "brokerAddrs", Map.of("0", address));
     }
 
     CompletableFuture<RemotingReply> clusters(ClassicCall call) {
+        var broker = broker(ClassicNames.BROKER, addresses.own(call.connection().localAddress()));
         return CompletableFuture.completedFuture(RemotingReply.ofJson(Map.of(
-                "brokerAddrTable", Map.of(ClassicNames.BROKER, broker(call)),
+                "brokerAddrTable", Map.of(ClassicNames.BROKER, broker),
                 "clusterAddrTable", Map.of(ClassicNames.CLUSTER, List.of(ClassicNames.BROKER)))));
     }
 

@@ -10,6 +10,7 @@ import io.althing.platform.state.Empty;
 import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// All that the state machine stores.
 public final class MessagingTables {
@@ -60,14 +61,20 @@ public final class MessagingTables {
 
     public record ScheduledKey(long dueMillis, long number) implements Timer {}
 
-    public record ScheduledMessage(String topic, Message message) {}
+    /// @param queue the queue that the sender has chosen; null if the cluster chooses
+    public record ScheduledMessage(
+            String topic, Message message, @Nullable Integer queue) {}
 
     /// When the sender of a prepared message has to be asked.
     public record SenderCheck(long dueMillis, String transaction) implements Timer {}
 
     public record RequestKey(String producer, long sequence) {}
 
-    public record MemberKey(String group, String client) {}
+    /// A consumer connects to several members of the cluster. It has one row for each connection, and
+    /// stays in its group until the last of these rows is deleted.
+    ///
+    /// @param lease the lease of the connection
+    public record MemberKey(String group, String client, long lease) {}
 
     public record QueueOfGroup(String group, QueueKey queue) {}
 

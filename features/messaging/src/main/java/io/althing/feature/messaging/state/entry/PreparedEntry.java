@@ -1,6 +1,7 @@
 package io.althing.feature.messaging.state.entry;
 
 import io.althing.feature.messaging.state.model.Message;
+import org.jspecify.annotations.Nullable;
 
 /// A prepared message, or the outcome of one.
 public sealed interface PreparedEntry {
@@ -11,7 +12,14 @@ public sealed interface PreparedEntry {
 
     /// @param checks how often a sender was asked in vain
     /// @param checkMillis when a sender is asked next
-    record Open(String topic, String sender, Message message, int checks, long checkMillis) implements PreparedEntry {
+    /// @param queue the queue that the sender has chosen; null if the cluster chooses
+    record Open(
+            String topic,
+            String sender,
+            Message message,
+            int checks,
+            long checkMillis,
+            @Nullable Integer queue) implements PreparedEntry {
         public Decided decided(boolean isCommit) {
             return new Decided(topic, sender, isCommit);
         }

@@ -19,6 +19,9 @@ public record GroupMember(
     @Limit(of = "consumers of a group that share its queues")
     public static final int MEMBERS_MAX = 1_000;
 
+    @Limit(of = "connections of one consumer that shares queues")
+    public static final int CONNECTIONS_MAX = 32;
+
     @Limit(of = "topics and filters of a consumer that shares queues", unit = Limit.Unit.CHARACTERS)
     private static final int FILTERS_LENGTH_MAX = 32 << 10;
 

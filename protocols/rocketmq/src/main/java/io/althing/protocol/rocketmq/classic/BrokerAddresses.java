@@ -1,0 +1,101 @@
+package io.althing.protocol.rocketmq.classic;
+
+import io.althing.node.ClusterHealth;
+import io.althing.node.Member;
+import io.althing.platform.ProtocolContext;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+
+/// Finds the addresses at which classic clients reach the members. Thread-safe.
+public final class BrokerAddresses {
+    /// A client waits for a route for 3 s.
+    private static final long HEALTH_WAIT_MILLIS = 500;
+
+    private record Peer(long id, String address) {}
+
+    private final ProtocolContext context;
+    private final Member member;
+    private final String ownAddress;
+    private final Map<String, String> advertised;
+
+    /// @param ownAddress `host:port` of this member or of a load balancer; empty if it is not set
+    /// @param advertised `host:port` by the name of the member; empty if it is not set
+    public BrokerAddresses(ProtocolContext context, String ownAddress, Map<String, String> advertised) {
+        this.context = context;
+        this.member = context.member();
+        this.ownAddress = ownAddress;
+        this.advertised = Map.copyOf(advertised);
+    }
+
+    /// @param local the address that the client has connected to
+    String own(InetSocketAddress local) {
+        return ownAddress.isEmpty()
+                ? advertised.getOrDefault(member.status().name(), NetUtil.toSocketAddressString(local))
+                : ownAddress;
+    }
+
+    /// Returns one address for each member, beginning with this member. A member that is down is
+    /// replaced by the next one that is alive. The length of the list therefore stays the same, and so
+    /// does the queue that a producer computes from a key.
+    CompletableFuture<List<String>> all(InetSocketAddress local) {
+        String own = own(local);
+        List<Peer> peers = peers(local.getPort());
+        if (peers.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of(own));
+        }
+        var health = new CompletableFuture<ClusterHealth>();
+        member.health(health::complete);
+        return health.<LongPredicate>thenApply(known -> known::isAlive)
+                .completeOnTimeout(_ -> true, HEALTH_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                .thenApplyAsync(isAlive -> withSubstitutes(own, peers, isAlive), context.blockingExecutor());
+    }
+
+    private static List<String> withSubstitutes(String own, List<Peer> peers, LongPredicate isAlive) {
+        var addresses = new ArrayList<String>();
+        String nextAlive = own;
+        for (Peer peer : peers.reversed()) {
+            nextAlive = isAlive.test(peer.id()) ? peer.address() : nextAlive;
+            addresses.addFirst(nextAlive);
+        }
+        addresses.addFirst(own);
+        return addresses;
+    }
+
+    /// Returns the other members; none if their addresses are not known.
+    private List<Peer> peers(int port) {
+        if (advertised.isEmpty() && !ownAddress.isEmpty()) {
+            // Behind NAT or a load balancer, clients cannot reach the hosts of the client URLs.
+            return List.of();
+        }
+        List<Peer> all = member.members().stream()
+                .filter(each -> !each.isLearner())
+                .flatMap(each -> addressOf(each, port).map(address -> new Peer(each.id(), address)))
+                .toList();
+        if (Set.copyOf(all.stream().map(Peer::address).toList()).size() < all.size()) {
+            // Members that share a host have different ports, which cannot be guessed.
+            return List.of();
+        }
+        long self = member.status().memberId();
+        return all.stream().filter(each -> each.id() != self).toList();
+    }
+
+    private Stream<String> addressOf(Member.MemberView view, int port) {
+        return advertised.isEmpty()
+                ? view.clientUrls().stream()
+                        .map(url -> URI.create(url).getHost())
+                        .filter(Objects::nonNull)
+                        .limit(1)
+                        .map(host -> host + ":" + port)
+                : Stream.ofNullable(advertised.get(view.name()));
+    }
+}
