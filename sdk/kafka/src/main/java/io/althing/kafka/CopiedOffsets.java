@@ -6,10 +6,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// How far a topic was copied. It is stored as text, such as `17/0:120,1:98`, in one commit with the copies.
+/// The progress of copying a topic. It is stored as text, such as `17/0:120,1:98`, in the same
+/// commit as the copied records.
 ///
-/// @param topicId distinguishes the topic from earlier ones with the same name
-/// @param next the offset of the first record that was not copied, by partition or queue
+/// @param topicId distinguishes the topic from earlier topics with the same name
+/// @param next for each partition or queue, the offset of the first record that is not copied yet
 record CopiedOffsets(String topicId, SortedMap<Integer, Long> next) {
     private static final System.Logger LOG = System.getLogger(KafkaBridge.class.getName());
 
@@ -21,9 +22,10 @@ record CopiedOffsets(String topicId, SortedMap<Integer, Long> next) {
         return new CopiedOffsets(topicId, new TreeMap<>());
     }
 
-    /// Reads [#text]. Earlier versions wrote no id, and for queues only the offsets in their order.
+    /// Parses the format of [#text]. It also accepts an older format, which has no topic id and may
+    /// list offsets without their queue numbers.
     ///
-    /// @param topicId for a text without one
+    /// @param topicId the id to assume if the text has none
     static CopiedOffsets parse(String text, String topicId) {
         int slash = text.indexOf('/');
         SortedMap<Integer, Long> next = new TreeMap<>();
@@ -41,14 +43,15 @@ record CopiedOffsets(String topicId, SortedMap<Integer, Long> next) {
                 .collect(Collectors.joining(",", topicId + "/", ""));
     }
 
-    /// @param more offsets that replace those of the same partitions
+    /// Returns a copy in which the given offsets replace those of the same partitions.
     CopiedOffsets with(Map<Integer, Long> more) {
         SortedMap<Integer, Long> all = new TreeMap<>(next);
         all.putAll(more);
         return new CopiedOffsets(topicId, all);
     }
 
-    /// Returns these offsets if the topic is still the same one. Otherwise logs that, and returns none.
+    /// Returns these offsets if the topic's id is unchanged. If the topic was recreated, logs a
+    /// warning and returns empty offsets.
     CopiedOffsets in(String topic, String currentId) {
         if (currentId.equals(topicId)) {
             return this;

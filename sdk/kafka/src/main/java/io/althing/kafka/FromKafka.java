@@ -25,9 +25,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/// Copies records from Kafka. The messages and a key with the offsets that were copied are one commit in
-/// the cluster. Another program that copies the same topic changes the key, so this one's next commit is
-/// refused.
+/// Copies records from Kafka to the cluster. Each commit stores the messages together with a key
+/// that holds the copied offsets. If another bridge copies the same topic, it changes that key, and
+/// this bridge's next commit is rejected.
 final class FromKafka implements KafkaBridge.Connection {
     private static final System.Logger LOG = System.getLogger(FromKafka.class.getName());
     private static final Duration WAIT = Duration.ofMillis(500);
@@ -61,10 +61,10 @@ final class FromKafka implements KafkaBridge.Connection {
         Map<String, Object> settings = new HashMap<>(kafka);
         settings.put("isolation.level", "read_committed");
         settings.put("max.poll.records", MESSAGES_MAX);
-        // Else the consumer skips records that Kafka has deleted without an error.
+        // Otherwise the consumer would silently skip records that Kafka has deleted.
         settings.put("auto.offset.reset", "none");
         settings.put("enable.auto.commit", "false");
-        // Else the consumer creates a topic that was deleted again, with the broker's default settings.
+        // Otherwise the consumer would recreate a deleted topic with the broker's default settings.
         settings.put("allow.auto.create.topics", "false");
         this.consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
         try {
@@ -92,7 +92,8 @@ final class FromKafka implements KafkaBridge.Connection {
                 .in(kafkaTopic, topicId);
     }
 
-    /// Brokers before Kafka 2.8 return the same one for all topics.
+    /// Returns the id of the Kafka topic. Brokers before Kafka 2.8 return the same id for all
+    /// topics.
     private String topicId() {
         return admin.describeTopics(List.of(kafkaTopic), new DescribeTopicsOptions().timeoutMs(DESCRIBE_MILLIS))
                 .allTopicNames()
@@ -103,7 +104,8 @@ final class FromKafka implements KafkaBridge.Connection {
                 .join();
     }
 
-    /// Continues after what was copied, also in partitions that were added meanwhile.
+    /// Assigns all partitions, including new ones, to the consumer, and seeks to the first record
+    /// that is not copied yet.
     private void assign() {
         assignedNanos = System.nanoTime();
         List<TopicPartition> partitions = consumer.partitionsFor(kafkaTopic).stream()
@@ -126,7 +128,7 @@ final class FromKafka implements KafkaBridge.Connection {
             assign();
         }
         ConsumerRecords<byte[], byte[]> polled = poll();
-        // Also without records: the consumer may wait for an offset of the old topic.
+        // Check even if there are no records: the consumer may be waiting at an offset of the deleted topic.
         checkSameTopic();
         List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
         int bytes = 0;
@@ -162,7 +164,7 @@ final class FromKafka implements KafkaBridge.Connection {
 
     private void checkSameTopic() {
         if (!topicId().equals(copied.topicId())) {
-            // The next connection has a consumer that knows nothing of the old one.
+            // The bridge reconnects with a new consumer, which has no state from the deleted topic.
             throw new KafkaException("topic " + kafkaTopic + " was deleted and created again");
         }
     }
@@ -176,19 +178,20 @@ final class FromKafka implements KafkaBridge.Connection {
         return size;
     }
 
-    /// If the cluster refuses records for what is in one of them, they are divided until it is alone.
+    /// Copies a batch of records. If the cluster rejects the batch because of one record, splits
+    /// the batch until that record is isolated.
     private void copy(List<ConsumerRecord<byte[], byte[]>> records) {
         ConsumerRecord<byte[], byte[]> first = records.get(0);
         try {
             if (first.value() != null && first.value().length > BODY_BYTES_MAX) {
-                // Much larger ones do not reach the cluster at all.
+                // Check this locally, because a much larger record would not even reach the cluster.
                 throw new InvalidRequestException(
                         "it has " + first.value().length + " bytes, and a message can have " + BODY_BYTES_MAX, null);
             }
             commit(records, topic, records.stream().map(KafkaRecords::message).toList());
         } catch (InvalidRequestException | RefusedException e) {
             if (e instanceof RefusedException refusal && !WRONG_TYPE.equals(refusal.reason())) {
-                // It can pass, such as when another program has copied these records.
+                // The rejection may be temporary, for example if another bridge has copied these records.
                 throw refusal;
             }
             if (records.size() > 1) {
@@ -209,7 +212,8 @@ final class FromKafka implements KafkaBridge.Connection {
         }
     }
 
-    /// If the outcome is unknown, the exception ends this connection, and the next one reads the key.
+    /// Stores the messages and the new offsets atomically. If the outcome is unknown, the exception
+    /// ends this connection, and the next connection reads the stored offsets.
     private void commit(List<ConsumerRecord<byte[], byte[]>> records, String to, List<NewMessage> messages) {
         Map<Integer, Long> next = new HashMap<>();
         records.forEach(each -> next.put(each.partition(), each.offset() + 1));

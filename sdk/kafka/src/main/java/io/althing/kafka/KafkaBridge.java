@@ -6,25 +6,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Copies all messages of a topic to Kafka, or from there, each exactly once, until it is closed.
+/// Copies all messages of a topic to or from Kafka, each exactly once, until the bridge is closed.
 ///
 /// ```java
 /// KafkaBridge bridge = KafkaBridge.toKafka(
 ///         althing, "orders", Map.of("bootstrap.servers", "kafka:9092"), "orders");
 /// ```
 ///
-/// It continues where the last one stopped. If several programs run the same bridge, only one of them can
-/// commit at a time, and they may take turns. After a failure of either side it tries again. If the source
-/// topic is deleted and created again, the new one is copied from its beginning.
+/// A new bridge continues where the previous one stopped, and retries after a failure of either
+/// side. If several processes run the same bridge, only one can commit at a time, and they may take
+/// turns. If the source topic is deleted and recreated, the new topic is copied from its beginning.
 ///
-/// If the other side refuses a record for good, such as for its size, the bridge ends before it: see
-/// [#ended]. With a topic for refused records, that topic gets a message without a body instead, in the same
-/// commit, and the bridge continues. Its properties `refused.topic`, `refused.partition`, `refused.offset` and
-/// `refused.reason` say where the record is.
+/// If the destination rejects a record permanently, for example because of its size, the bridge
+/// stops at that record; see [#ended]. To continue instead, specify a topic for refused records.
+/// That topic then receives a message without a body, whose properties `refused.topic`,
+/// `refused.partition`, `refused.offset` and `refused.reason` identify the record.
 ///
-/// Bodies correspond to values, order keys to keys, and properties to headers. What the other side
-/// has no field for is kept in headers that begin with `althing.` and in properties that begin with
-/// `kafka.`; docs/use/messaging.md lists them.
+/// Bodies map to Kafka's values, order keys to keys, and properties to headers. Fields that the
+/// destination lacks are stored in headers that begin with `althing.` or in properties that begin
+/// with `kafka.`; docs/use/messaging.md lists them.
 public final class KafkaBridge implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(KafkaBridge.class.getName());
     private static final long PAUSE_MILLIS_MIN = 1_000;
@@ -37,14 +37,14 @@ public final class KafkaBridge implements AutoCloseable {
     private final Thread thread;
     private volatile boolean isClosed;
 
-    /// One direction.
+    /// Creates the connections for one direction of copying.
     interface Source {
-        /// Opens a connection that continues after what was copied.
+        /// Opens a connection that resumes after the last copied record.
         Connection connect();
     }
 
     interface Connection extends AutoCloseable {
-        /// Copies what there is, and waits a short time if there is nothing.
+        /// Copies the next available records, or waits briefly if there are none.
         void copy();
 
         @Override
@@ -59,17 +59,19 @@ public final class KafkaBridge implements AutoCloseable {
         thread.start();
     }
 
-    /// Copies a topic of the cluster to one of Kafka.
+    /// Starts a bridge that copies a topic of the cluster to a Kafka topic.
     ///
-    /// @param kafka settings of Kafka's clients, at least `bootstrap.servers`
-    /// @param kafkaTopic must exist
+    /// @param kafka the settings for Kafka's clients, including at least `bootstrap.servers`
+    /// @param kafkaTopic the destination topic, which must exist
     public static KafkaBridge toKafka(Althing althing, String topic, Map<String, Object> kafka, String kafkaTopic) {
         return toKafka(althing, topic, kafka, kafkaTopic, null);
     }
 
-    /// As before.
+    /// Starts a bridge that copies a topic of the cluster to a Kafka topic, and can skip messages
+    /// that Kafka rejects.
     ///
-    /// @param refusedTopic of Kafka, for messages that `kafkaTopic` refuses; null to stop before them
+    /// @param refusedTopic the Kafka topic that receives a notice for each rejected message; null
+    ///     to stop at the first such message
     public static KafkaBridge toKafka(
             Althing althing,
             String topic,
@@ -80,18 +82,20 @@ public final class KafkaBridge implements AutoCloseable {
         return new KafkaBridge(() -> new ToKafka(althing, topic, kafka, kafkaTopic, refused), refused, topic);
     }
 
-    /// Copies a topic of Kafka to one of the cluster. Records without a value become messages without a
-    /// body, with the property `kafka.tombstone`.
+    /// Starts a bridge that copies a Kafka topic to a topic of the cluster. A record without a
+    /// value becomes a message with an empty body and the property `kafka.tombstone`.
     ///
-    /// @param kafka settings of Kafka's clients, at least `bootstrap.servers`
-    /// @param topic must exist
+    /// @param kafka the settings for Kafka's clients, including at least `bootstrap.servers`
+    /// @param topic the destination topic, which must exist
     public static KafkaBridge fromKafka(Althing althing, Map<String, Object> kafka, String kafkaTopic, String topic) {
         return fromKafka(althing, kafka, kafkaTopic, topic, null);
     }
 
-    /// As before.
+    /// Starts a bridge that copies a Kafka topic to a topic of the cluster, and can skip records
+    /// that the cluster rejects.
     ///
-    /// @param refusedTopic of the cluster, for records that it refuses; null to stop before them
+    /// @param refusedTopic the cluster's topic that receives a notice for each rejected record;
+    ///     null to stop at the first such record
     public static KafkaBridge fromKafka(
             Althing althing,
             Map<String, Object> kafka,
@@ -107,7 +111,8 @@ public final class KafkaBridge implements AutoCloseable {
         return ended.copy();
     }
 
-    /// How many records were refused since the start, and named in the topic for them.
+    /// Returns how many rejected records this bridge has skipped and reported to the topic for
+    /// refused records.
     public long refused() {
         return refusedRecords.count();
     }
@@ -127,7 +132,7 @@ public final class KafkaBridge implements AutoCloseable {
                 ended.completeExceptionally(e);
                 return;
             } catch (RuntimeException e) {
-                // Kafka's clients also throw others, such as when a topic does not exist yet.
+                // Kafka's clients throw various exception types, for example when a topic does not exist yet.
                 if (!isClosed) {
                     boolean isNew = !lastFailure.equals(e.toString());
                     LOG.log(
@@ -151,7 +156,7 @@ public final class KafkaBridge implements AutoCloseable {
         }
     }
 
-    /// Ends after the messages that are being copied, within 30 s.
+    /// Stops the bridge, and waits up to 30 s for the current batch to finish.
     @Override
     public void close() {
         isClosed = true;

@@ -18,14 +18,15 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
-/// Converts between messages and Kafka's records. What one side has no field for travels in headers
-/// or properties, and the other direction restores it. docs/use/messaging.md lists them.
+/// Converts between messages and Kafka records. Fields that one side lacks are stored in headers or
+/// properties, and the opposite conversion restores them. docs/use/messaging.md lists them.
 final class KafkaRecords {
     private static final String ID = "althing.id";
     private static final String TAG = "althing.tag";
     private static final String KEY = "althing.key";
 
-    /// Precedes the name of a property that could be taken for one of the headers above.
+    /// The prefix that escapes a property whose name would collide with a reserved header or
+    /// property.
     private static final String ESCAPE = "althing.property.";
 
     private static final String BINARY_KEY = "kafka.key";
@@ -46,7 +47,7 @@ final class KafkaRecords {
         for (Header header : record.headers()) {
             String name = header.key();
             String text = text(header.value());
-            // Of headers with one name, Kafka's clients return the last.
+            // If several headers have the same name, Kafka's clients return the last one.
             boolean isLast = header.equals(record.headers().lastHeader(name));
             String property = name.startsWith(ESCAPE) ? name.substring(ESCAPE.length()) : name;
             if (text != null && name.equals(KEY)) {
@@ -72,7 +73,7 @@ final class KafkaRecords {
         }
         String orderKey = Objects.requireNonNullElse(text(record.key()), "");
         if (record.key() != null && !isShort(orderKey)) {
-            // The cluster accepts only short texts. Other keys keep their order, too.
+            // An order key must be a short text. Use a hash, so that records with other keys also stay in order.
             orderKey = "hash:" + Integer.toHexString(Arrays.hashCode(record.key()));
             properties.put(BINARY_KEY, base64(record.key()));
         }
@@ -103,7 +104,7 @@ final class KafkaRecords {
             key = binaryKey == null ? key : Base64.getDecoder().decode(binaryKey);
             properties.remove(BINARY_KEY);
         } catch (IllegalArgumentException e) {
-            // No bridge has written this property, so it becomes a header like any other.
+            // The property is not valid Base64, so no bridge wrote it. Treat it as an ordinary property.
         }
         boolean isTombstone = message.body().length == 0 && properties.remove(TOMBSTONE, "true");
         properties.forEach((name, value) -> headers.add(new RecordHeader(headerName(name), value.getBytes(UTF_8))));
@@ -135,7 +136,7 @@ final class KafkaRecords {
                 name, parts.length == 1 ? null : Base64.getDecoder().decode(parts[1]));
     }
 
-    /// Returns null unless the bytes are UTF-8.
+    /// Decodes the bytes, or returns null if they are null or not valid UTF-8.
     private static @Nullable String text(byte @Nullable [] bytes) {
         String text = bytes == null ? null : new String(bytes, UTF_8);
         return text != null && Arrays.equals(text.getBytes(UTF_8), bytes) ? text : null;

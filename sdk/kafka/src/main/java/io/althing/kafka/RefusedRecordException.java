@@ -1,6 +1,6 @@
 package io.althing.kafka;
 
-/// A record cannot be copied, now or later, so a [KafkaBridge] has stopped before it.
+/// Reports that a [KafkaBridge] has stopped at a record which the destination rejects permanently.
 public final class RefusedRecordException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -19,12 +19,12 @@ public final class RefusedRecordException extends RuntimeException {
         this.offset = offset;
     }
 
-    /// The topic that the record was copied from.
+    /// Returns the record's source topic.
     public String topic() {
         return topic;
     }
 
-    /// Its partition in Kafka, or its queue in the cluster.
+    /// Returns the record's source partition in Kafka, or its source queue in the cluster.
     public int partition() {
         return partition;
     }

@@ -5,28 +5,30 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// What happens to records that the target refuses: the copy stops, or another topic of the target gets a
-/// message without a body that says where the record is.
+/// Handles records that the destination rejects. Either the bridge stops, or a separate topic at
+/// the destination receives a message without a body that identifies the record.
 final class RefusedRecords {
     private static final System.Logger LOG = System.getLogger(KafkaBridge.class.getName());
 
-    /// Fits the properties of a message.
+    /// The length to which a reason is truncated, so that it fits into a message's properties.
     private static final int REASON_LENGTH_MAX = 1_000;
 
     private final String target;
     private final @Nullable String topic;
     private final AtomicLong count = new AtomicLong();
 
-    /// @param target for people: Kafka or the cluster
-    /// @param topic null to stop
+    /// Creates a handler.
+    ///
+    /// @param target the destination's name in error messages: "Kafka" or "the cluster"
+    /// @param topic the topic for refused records; null to stop the bridge instead
     RefusedRecords(String target, @Nullable String topic) {
         this.target = target;
         this.topic = topic;
     }
 
-    /// Returns the topic that gets [#describe] instead.
+    /// Returns the topic that receives the notice about a rejected record.
     ///
-    /// @throws RefusedRecordException if there is none
+    /// @throws RefusedRecordException if no such topic is configured
     String topicFor(String source, int partition, long offset, Throwable reason) {
         if (topic == null) {
             throw new RefusedRecordException(target, source, partition, offset, reason);
@@ -34,7 +36,7 @@ final class RefusedRecords {
         return topic;
     }
 
-    /// The properties of the message that replaces a record.
+    /// Returns the properties of the notice that replaces a rejected record.
     static Map<String, String> describe(String source, int partition, long offset, Throwable reason) {
         String text = String.valueOf(reason.getMessage());
         Map<String, String> properties = new LinkedHashMap<>();
@@ -45,7 +47,7 @@ final class RefusedRecords {
         return properties;
     }
 
-    /// The message that replaces a record is stored.
+    /// Counts and logs a rejected record after its notice has been stored.
     void replaced(String source, int partition, long offset, Throwable reason) {
         count.incrementAndGet();
         LOG.log(

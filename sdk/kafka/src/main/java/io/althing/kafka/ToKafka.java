@@ -26,14 +26,15 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
-/// Copies messages to Kafka. The records and the offsets that were copied are one transaction there: the
-/// offsets are text in the committed offset of a group that reads nothing.
+/// Copies messages from the cluster to Kafka. Each Kafka transaction stores the records together
+/// with the copied offsets. The offsets are kept as the metadata of a committed offset, in a
+/// consumer group that reads nothing.
 final class ToKafka implements KafkaBridge.Connection {
     private static final System.Logger LOG = System.getLogger(ToKafka.class.getName());
     private static final Duration WAIT = Duration.ofMillis(500);
     private static final int MESSAGES_MAX = 500;
 
-    /// Of Kafka's client.
+    /// The default `batch.size` of Kafka's producer.
     private static final int BATCH_BYTES_DEFAULT = 16_384;
 
     private final Topic topic;
@@ -62,7 +63,7 @@ final class ToKafka implements KafkaBridge.Connection {
         this.queues = state.settings().queues();
         Map<String, Object> settings = new HashMap<>(kafka);
         this.batchBytes = Integer.parseInt(String.valueOf(settings.getOrDefault("batch.size", BATCH_BYTES_DEFAULT)));
-        // Another program with this id cannot send any more, so none copies a message twice.
+        // Kafka fences earlier producers with this id, so no message is copied twice.
         settings.put("transactional.id", name);
         this.producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
         try {
@@ -93,7 +94,8 @@ final class ToKafka implements KafkaBridge.Connection {
         long next = copied.next().getOrDefault(queue, 0L);
         List<ReceivedMessage> messages =
                 topic.fetch(queue, next, MESSAGES_MAX, 0, wait).await();
-        // After the request, whose offset may have been one of the old topic. Once a round without messages.
+        // Check after the fetch, because its offset may have belonged to a deleted topic. When idle, check once per
+        // round.
         if ((!messages.isEmpty() || queue == 0) && restartIfReplaced()) {
             return;
         }
@@ -110,7 +112,8 @@ final class ToKafka implements KafkaBridge.Connection {
         queue = (queue + 1) % queues;
     }
 
-    /// Returns whether the topic was deleted and created again. The copy begins anew then.
+    /// Restarts the copy from the beginning if the topic was deleted and recreated, and returns
+    /// whether it was.
     private boolean restartIfReplaced() {
         TopicState state = admin.topic(from).await();
         CopiedOffsets current = copied.in(from, Long.toString(state.createRevision()));
@@ -123,8 +126,8 @@ final class ToKafka implements KafkaBridge.Connection {
         return true;
     }
 
-    /// Kafka refuses a whole transaction for one record, and does not always say for which one. So a refused
-    /// one is divided until it has a single record.
+    /// Copies a batch of messages. Kafka rejects a whole transaction for one bad record without
+    /// always naming it, so a rejected batch is split until that record is isolated.
     private void copy(List<ReceivedMessage> messages) {
         ReceivedMessage last = messages.get(messages.size() - 1);
         Exception reason = send(messages.stream().map(this::convert).toList(), last.offset());
@@ -144,10 +147,11 @@ final class ToKafka implements KafkaBridge.Connection {
         refused.replaced(from, queue, last.offset(), reason);
     }
 
-    /// Sends records in one transaction.
+    /// Sends records in one Kafka transaction.
     ///
-    /// @param offset of the last one
-    /// @return null, or why Kafka will always refuse one of them
+    /// @param offset the source offset of the last record
+    /// @return null on success, or the error with which Kafka permanently rejects one of the
+    ///     records
     private @Nullable Exception send(List<ProducerRecord<byte[], byte[]>> records, long offset) {
         AtomicReference<@Nullable Exception> refusal = new AtomicReference<>();
         CopiedOffsets after = copied.with(Map.of(queue, offset + 1));
@@ -160,8 +164,8 @@ final class ToKafka implements KafkaBridge.Connection {
                     }
                 });
                 if (each.value() != null && each.value().length > batchBytes / 2) {
-                    // Alone in its batch: if Kafka refuses one with several records, its client divides it, but
-                    // not below the size of a batch, and tries again without an end.
+                    // Flush, so that a large record does not share its batch with later ones. Kafka's client splits
+                    // a rejected batch, but never below the batch size, so it could retry forever.
                     producer.flush();
                 }
             }

@@ -5,11 +5,11 @@ import kotlin.coroutines.resumeWithException
 import kotlinx.coroutines.suspendCancellableCoroutine
 
 /**
- * Suspends until the result is available, where [Answer.await] blocks. Fails with the same exceptions.
+ * Suspends until the result is available. This is the non-blocking form of [Answer.await], and throws the
+ * same exceptions.
  *
- * Cancelling the coroutine withdraws the answer: a request for a lock is cancelled, and what it was granted
- * is released, even if the grant arrived at that moment. Other requests continue: a write may still take
- * effect.
+ * Cancelling the coroutine cancels a request for a lock, and releases the lock if it was granted at that
+ * moment. Other requests keep running, so a write may still take effect.
  */
 public suspend fun <T : Any> Answer<T>.awaitSuspending(): T = suspendCancellableCoroutine { waiting ->
     waiting.invokeOnCancellation { abandon() }

@@ -14,19 +14,22 @@ import kotlinx.coroutines.channels.trySendBlocking
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.callbackFlow
 
-/** The value of a key, or null if it does not exist. */
+/** Returns a key with its value, or null if the key does not exist. */
 public suspend fun Kv.find(key: String): KeyValue? = get(key).awaitSuspending().orElse(null)
 
 /**
- * A transaction with conditions, to be continued with `then` and `otherwise`. In Kotlin `when` is a keyword.
+ * Starts a conditional transaction, which you complete with `then` and `otherwise`. This is an alias for
+ * `Transaction.when`, because `when` is a keyword in Kotlin.
  */
 public fun transactionIf(vararg conditions: Condition): Transaction = Transaction.`when`(*conditions)
 
 /**
- * Events as a flow, in the order of their revisions. Each collector has its own watch, which survives
- * failures of members and ends with the collector; while the collector is busy, no more events are requested
- * from the server. Fails with [io.althing.client.error.CompactedException] if events were missed, and if the
- * watch is refused.
+ * Returns the events of a watch as a flow, in revision order. Each collector has its own watch, which
+ * survives member failures and ends with the collector. A slow collector slows down the delivery from the
+ * server.
+ *
+ * The flow fails if the cluster rejects the watch, or with [io.althing.client.error.CompactedException] if
+ * events were missed.
  */
 public fun Watches.events(watch: Watch): Flow<WatchEvent> = callbackFlow {
     val watcher = this@events.watch(

@@ -15,7 +15,10 @@ import kotlinx.coroutines.coroutineScope
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.withContext
 
-/** Holds the lock in this session instead of the client's default session. In Kotlin `in` is a keyword. */
+/**
+ * Returns a view that holds the lock in the given session instead of the default session. This is an alias
+ * for `DistributedLock.in`, because `in` is a keyword in Kotlin.
+ */
 public fun DistributedLock.within(session: Session): DistributedLock = `in`(session)
 
 /**
@@ -28,7 +31,10 @@ public fun DistributedLock.within(session: Session): DistributedLock = `in`(sess
 public suspend fun <T> DistributedLock.withLock(block: suspend CoroutineScope.(Grant) -> T): T =
     acquire().awaitSuspending().during(block)
 
-/** Waits until this candidate leads, runs [block] while it does, and resigns; otherwise as [withLock]. */
+/**
+ * Waits until this candidate leads, runs [block], and then resigns. Cancellation and a lost leadership are
+ * handled as in [withLock].
+ */
 public suspend fun <T> Election.lead(value: String, block: suspend CoroutineScope.(Grant) -> T): T =
     campaign(Bytes.of(value)).awaitSuspending().grant().during(block)
 
@@ -52,7 +58,7 @@ private suspend fun <T> Grant.during(block: suspend CoroutineScope.(Grant) -> T)
     }
 }
 
-/** The grant is lost already, or the release is repeated until the cluster confirms it. */
+/** Releases the grant and ignores failures: either it is already lost, or the client keeps retrying. */
 private suspend fun Grant.releaseHeld() {
     try {
         release().awaitSuspending()

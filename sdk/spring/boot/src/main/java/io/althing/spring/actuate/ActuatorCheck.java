@@ -26,8 +26,10 @@ public final class ActuatorCheck {
     private final Duration grace;
     private volatile @Nullable Long answeredNanos;
 
-    /// @param timeout longest wait for a response
-    /// @param grace how long responses may be missing before health is down
+    /// Creates the check.
+    ///
+    /// @param timeout how long one check waits for a response
+    /// @param grace how long the cluster may fail to respond before the status is down
     public ActuatorCheck(Althing althing, Duration timeout, Duration grace) {
         this.althing = althing;
         this.timeout = timeout;
@@ -64,7 +66,7 @@ public final class ActuatorCheck {
             althing.kv().withTimeout(timeout).get(nothing).await(timeout.multipliedBy(2));
             return Optional.empty();
         } catch (AccessDeniedException e) {
-            // A refusal is also a response.
+            // The cluster has responded, even though it denied access.
             return Optional.empty();
         } catch (TimeoutException e) {
             return Optional.of("no response within " + timeout);

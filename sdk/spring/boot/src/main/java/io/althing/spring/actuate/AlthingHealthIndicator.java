@@ -5,12 +5,14 @@ import java.time.Duration;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/// [ActuatorCheck] for the actuator of Spring Boot 4.
+/// Reports the result of an [ActuatorCheck] to the actuator of Spring Boot 4.
 public final class AlthingHealthIndicator extends AbstractHealthIndicator {
     private final ActuatorCheck health;
 
-    /// @param timeout longest wait for a response
-    /// @param grace how long responses may be missing before health is down
+    /// Creates the indicator.
+    ///
+    /// @param timeout how long one check waits for a response
+    /// @param grace how long the cluster may fail to respond before the status is down
     public AlthingHealthIndicator(Althing althing, Duration timeout, Duration grace) {
         super("the cluster could not be reached");
         this.health = new ActuatorCheck(althing, timeout, grace);

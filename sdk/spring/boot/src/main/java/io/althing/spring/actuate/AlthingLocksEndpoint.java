@@ -42,14 +42,18 @@ public final class AlthingLocksEndpoint {
                 Long.toHexString(grant.session().id()));
     }
 
-    /// @param session id of the client's default session, in hexadecimal as in `./althing ctl`;
-    ///     null if none is open
+    /// The endpoint's response, which lists the locks that this process holds.
+    ///
+    /// @param session the id of the client's default session, in hexadecimal as `./althing ctl`
+    ///     shows it; null if no session is open
     public record Held(@Nullable String session, List<Lock> locks) {}
 
-    /// @param names of everything that was acquired together
-    /// @param tokens its fencing tokens, in the same order
-    /// @param safe whether it is certainly still held
-    /// @param safeForMillis how long it stays safe without another heartbeat
+    /// One held grant.
+    ///
+    /// @param names the names of all resources that were acquired together
+    /// @param tokens their fencing tokens, in the same order
+    /// @param safe whether the resources are certainly still held
+    /// @param safeForMillis how long that stays certain without another heartbeat
     public record Lock(
             List<String> names, List<Long> tokens, Instant since, boolean safe, long safeForMillis, String session) {}
 }

@@ -14,8 +14,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.env.Environment;
 
-/// The client, configured by `althing.*`. It connects with its first request, so the application
-/// starts while the cluster is down, unless `althing.fail-fast` is set.
+/// Creates the client from the `althing.*` properties. Unless `althing.fail-fast` is set, the
+/// client connects on its first request, so the application can start while the cluster is down.
 @AutoConfiguration(after = SslAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "althing.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(AlthingProperties.class)
@@ -26,7 +26,8 @@ public final class AlthingAutoConfiguration {
         return new PropertiesConnectionDetails(properties);
     }
 
-    /// Closed after all beans that use it; the locks that are still held are released then.
+    /// Creates the client. Spring closes it after all beans that use it, which releases any locks
+    /// that are still held.
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     Althing althing(
@@ -40,8 +41,8 @@ public final class AlthingAutoConfiguration {
         return althingClientFactory.connect(customizers.orderedStream().toList());
     }
 
-    /// The client's default session. It is replaced when it is lost, so use an `ObjectProvider` to
-    /// get the current one. Beans that inject it do not close it.
+    /// Provides the client's default session. A lost session is replaced, so inject an
+    /// `ObjectProvider` to get the current one. Beans must not close the session.
     @Bean(destroyMethod = "")
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)
     @ConditionalOnMissingBean

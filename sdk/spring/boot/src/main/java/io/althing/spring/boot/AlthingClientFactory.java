@@ -37,8 +37,8 @@ public final class AlthingClientFactory {
         this.bundles = bundles;
     }
 
-    /// Creates a client for the time before there are beans, such as for imported configuration. It
-    /// connects with its first request.
+    /// Creates a client that can be used before the application context exists, such as for
+    /// importing configuration. It connects on its first request.
     public static Althing beforeContext(AlthingProperties properties) {
         if (properties.ssl().bundle() != null) {
             throw new InvalidConfigurationPropertyValueException(
@@ -125,7 +125,7 @@ public final class AlthingClientFactory {
         return given != null || name == null ? given : bundles.getObject().getBundle(name);
     }
 
-    /// Any response proves that a member is reachable, also a refusal: the user may have no
+    /// Checks that a member responds. An error response is enough, because the user may have no
     /// permissions.
     private void checkReachable(Althing althing) {
         Get nothing = Get.key(Bytes.of("\0")).countOnly().allowStale();

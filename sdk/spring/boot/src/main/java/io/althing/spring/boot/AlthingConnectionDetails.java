@@ -8,10 +8,10 @@ import org.springframework.boot.ssl.SslBundle;
 /// The addresses of the cluster and the login. A bean of this type replaces `althing.endpoints`,
 /// `althing.username`, `althing.password` and `althing.ssl.*`.
 public interface AlthingConnectionDetails extends ConnectionDetails {
-    /// One per member: `host:port`, or `https://host:port` for TLS.
+    /// Returns one endpoint per member: `host:port`, or `https://host:port` for TLS.
     List<String> endpoints();
 
-    /// The user to log in with, or null for no login.
+    /// Returns the user to log in as, or null to not log in.
     default @Nullable String username() {
         return null;
     }
@@ -20,7 +20,7 @@ public interface AlthingConnectionDetails extends ConnectionDetails {
         return null;
     }
 
-    /// The TLS configuration, or null to use `althing.ssl.*`.
+    /// Returns the TLS configuration, or null to use `althing.ssl.*`.
     default @Nullable SslBundle sslBundle() {
         return null;
     }

@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import reactor.core.publisher.Flux;
 
-/// Finds services for Spring Cloud.
+/// Configures Spring Cloud's discovery clients to use the cluster's service registry.
 @AutoConfiguration(
         after = AlthingAutoConfiguration.class,
         beforeName = {
@@ -28,7 +28,8 @@ import reactor.core.publisher.Flux;
 @ConditionalOnBean(Althing.class)
 @ConditionalOnBooleanProperty(name = "althing.discovery.enabled", matchIfMissing = true)
 public final class AlthingDiscoveryAutoConfiguration {
-    /// Each change is published as a heartbeat, so that gateways renew their routes.
+    /// Creates the service subscriptions. Each change is published as a `HeartbeatEvent`, which
+    /// makes gateways refresh their routes.
     @Bean
     @ConditionalOnMissingBean
     ServiceViews althingServiceViews(Althing althing, AlthingProperties properties, ApplicationEventPublisher events) {
@@ -47,7 +48,7 @@ public final class AlthingDiscoveryAutoConfiguration {
         return new AlthingDiscoveryClient(views);
     }
 
-    /// For applications with Reactor.
+    /// Adds the reactive discovery client if Reactor is on the class path.
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Flux.class)
     static class Reactive {

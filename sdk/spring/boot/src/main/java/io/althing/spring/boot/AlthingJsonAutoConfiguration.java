@@ -11,7 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import tools.jackson.databind.json.JsonMapper;
 
-/// JSON with the application's Jackson 3.
+/// Provides a [JsonCodec] that uses the application's Jackson 3 mapper.
 @AutoConfiguration(after = AlthingAutoConfiguration.class)
 @ConditionalOnBean(Althing.class)
 @ConditionalOnClass(JsonMapper.class)

@@ -14,8 +14,8 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/// Elections. Also active without a client: otherwise methods with `@Leader` would run in every
-/// process when the client is disabled.
+/// Configures leader elections. It is active even if the client is disabled, because otherwise
+/// methods with `@Leader` would then run in every process.
 @AutoConfiguration(after = AlthingAutoConfiguration.class)
 @EnableConfigurationProperties(AlthingProperties.class)
 public final class AlthingLeaderAutoConfiguration {

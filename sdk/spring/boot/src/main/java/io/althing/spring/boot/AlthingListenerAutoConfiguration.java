@@ -8,7 +8,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.annotation.Bean;
 
-/// Methods with `@AlthingListener`.
+/// Enables methods that receive messages with `@AlthingListener`.
 @AutoConfiguration(after = AlthingAutoConfiguration.class)
 @ConditionalOnBean(Althing.class)
 public final class AlthingListenerAutoConfiguration {

@@ -8,7 +8,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.cloud.loadbalancer.core.ReactorLoadBalancer;
 
-/// Spring Cloud's load balancer on the local lists that the cluster keeps up to date.
+/// Configures Spring Cloud's load balancer to pick from the local instance lists that the cluster
+/// keeps up to date.
 @AutoConfiguration(after = AlthingDiscoveryAutoConfiguration.class)
 @ConditionalOnClass(ReactorLoadBalancer.class)
 @ConditionalOnBean(ServiceViews.class)

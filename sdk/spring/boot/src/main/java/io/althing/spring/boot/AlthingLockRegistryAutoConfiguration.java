@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/// The locks of Spring Integration 7.
+/// Provides a lock registry for Spring Integration 7.
 @AutoConfiguration(after = AlthingAutoConfiguration.class)
 @ConditionalOnClass(DistributedLock.class)
 @ConditionalOnBean(Althing.class)

@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(Althing.class)
 @ConditionalOnBooleanProperty(name = "althing.discovery.enabled", matchIfMissing = true)
 public final class AlthingNameResolverAutoConfiguration {
-    /// Beans that open channels depend on this one.
+    /// Installs the name resolver. Beans that open gRPC channels must depend on this bean.
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     ServiceNameResolvers althingNameResolvers(Althing althing) {

@@ -18,7 +18,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/// Carries transactions to other services, with each client and server that the application has.
+/// Propagates the current transaction to other services, through the HTTP and gRPC clients and
+/// servers that the application has.
 @AutoConfiguration(after = AlthingTransactionsAutoConfiguration.class)
 @ConditionalOnBean(Transactions.class)
 public final class AlthingPropagationAutoConfiguration {

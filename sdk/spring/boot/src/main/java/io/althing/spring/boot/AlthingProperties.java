@@ -86,12 +86,15 @@ public record AlthingProperties(
         return "AlthingProperties[endpoints=" + endpoints + ", username=" + username + "]";
     }
 
-    /// @param bundle Name of an SSL bundle, instead of files.
-    /// @param authorities PEM file with the trusted certificate authorities. Those of the JDK by
-    ///     default.
+    /// The properties `althing.ssl.*`, which configure TLS.
+    ///
+    /// @param bundle Name of an SSL bundle to use instead of PEM files.
+    /// @param authorities PEM file with the trusted certificate authorities. By default, those of
+    ///     the JDK are trusted.
     /// @param certificate PEM file with the client certificate and its chain.
-    /// @param key PEM file with the key of the client certificate, in PKCS#8, unencrypted.
-    /// @param hostName Expected host name in members' certificates, instead of the endpoint's host.
+    /// @param key PEM file with the client certificate's key, in unencrypted PKCS#8.
+    /// @param hostName Host name to expect in the members' certificates, instead of the endpoint's
+    ///     host.
     public record Ssl(
             @Nullable String bundle,
             @Nullable Path authorities,
@@ -108,9 +111,13 @@ public record AlthingProperties(
         }
     }
 
-    /// @param ttl The session is lost after this time without a heartbeat, in whole seconds.
-    /// @param lockDelay How long its locks stay unavailable after it is lost, in whole seconds.
-    /// @param label Shown to operators as the holder of locks. Application and process by default.
+    /// The properties `althing.session.*`, which configure the session that holds the locks.
+    ///
+    /// @param ttl Time without a heartbeat after which the session is lost, in whole seconds.
+    /// @param lockDelay How long the session's locks stay unavailable after it is lost, in whole
+    ///     seconds.
+    /// @param label Text that operators see as the holder of locks. Defaults to the application's
+    ///     name and process id.
     public record Session(
             @DefaultValue("15s") Duration ttl,
             @DefaultValue("0s") Duration lockDelay,
@@ -121,18 +128,24 @@ public record AlthingProperties(
         }
     }
 
-    /// @param enabled Whether to create the registry, if Spring Integration is present.
-    /// @param prefix Prefix of the names of its locks.
+    /// The properties `althing.lock-registry.*`, for Spring Integration.
+    ///
+    /// @param enabled Whether to create the lock registry, if Spring Integration is present.
+    /// @param prefix Prefix of the names of the registry's locks.
     public record LockRegistry(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("spring-integration/") String prefix) {}
 
-    /// @param enabled Whether to create the provider, if ShedLock is present.
-    /// @param prefix Prefix of the keys of its locks.
+    /// The properties `althing.shedlock.*`, for ShedLock.
+    ///
+    /// @param enabled Whether to create the lock provider, if ShedLock is present.
+    /// @param prefix Prefix of the keys that store the provider's locks.
     public record Shedlock(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("shedlock/") String prefix) {}
 
+    /// The properties `althing.leader.*`, which apply to all elections.
+    ///
     /// @param enabled Whether this process takes part in elections. If not, it never leads.
     /// @param drainTimeout How long a resigning leader waits for its running methods before another
     ///     process may lead.
@@ -147,22 +160,28 @@ public record AlthingProperties(
         }
     }
 
+    /// The properties `althing.elections.NAME.*`, which apply to one election.
+    ///
     /// @param enabled Whether this process takes part in the election.
-    /// @param priority Candidates with a higher priority are served first.
-    /// @param value Published to observers while this process leads. The label of the session by
-    ///     default.
+    /// @param priority Priority of this candidate. Waiting candidates with a higher priority are
+    ///     elected first.
+    /// @param value Value that observers see while this process leads. Defaults to the session's
+    ///     label.
     public record Election(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("0") int priority,
             @Nullable String value) {}
 
-    /// @param enabled Whether to find services for Spring Cloud, if it is present.
+    /// The properties `althing.discovery.*`, which control how this application finds services.
+    ///
+    /// @param enabled Whether to provide service discovery for Spring Cloud, if it is present.
     /// @param loadBalancer Whether Spring Cloud's load balancer chooses instances by weight and
     ///     zone.
-    /// @param zone Zone of this process, whose instances are preferred.
-    /// @param warmUp How long the calls to a new instance grow.
-    /// @param snapshots Folder for the last known instances, for a start while the cluster is down.
-    /// @param datacenters Other data centres whose instances are called while none is available here.
+    /// @param zone Zone of this process. Instances in the same zone are preferred.
+    /// @param warmUp Time over which a new instance ramps up to its full share of calls.
+    /// @param snapshots Folder in which the last known instances are saved, so that the application
+    ///     can start while the cluster is down.
+    /// @param datacenters Other data centres to fall back to while no local instance is available.
     public record Discovery(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("true") boolean loadBalancer,
@@ -175,17 +194,21 @@ public record AlthingProperties(
         }
     }
 
+    /// The properties `althing.registration.*`, which control how this application registers
+    /// itself.
+    ///
     /// @param enabled Whether to register this application when its web server has started.
-    /// @param service Name of the service. That of the application by default.
-    /// @param host Address at which others reach it. The first address that is not loopback by
-    ///     default.
-    /// @param port Port at which others reach it. That of the web server by default.
-    /// @param weight Its share of the calls, compared with other instances.
+    /// @param service Name of the service. Defaults to the application's name.
+    /// @param host Address at which callers reach this instance. Defaults to the first address that
+    ///     is not loopback.
+    /// @param port Port at which callers reach this instance. Defaults to the web server's port.
+    /// @param weight Share of the calls that this instance receives, relative to other instances.
     /// @param tags Tags of the instance.
     /// @param labels Labels of the instance, such as zone and version.
-    /// @param healthPath Path for an HTTP health check by the cluster. No check by default.
-    /// @param ttl The instance is removed after this time without a heartbeat, in whole seconds.
-    /// @param drainTimeout How long a shutdown waits until all callers have left the instance.
+    /// @param healthPath Path for an HTTP health check by the cluster. By default there is no
+    ///     check.
+    /// @param ttl Time without a heartbeat after which the instance is removed, in whole seconds.
+    /// @param drainTimeout How long a shutdown waits for all callers to stop using the instance.
     public record Registration(
             @DefaultValue("true") boolean enabled,
             @Nullable String service,
@@ -208,15 +231,17 @@ public record AlthingProperties(
         }
     }
 
+    /// The properties `althing.config.*`, which control imported configuration.
+    ///
     /// @param organisation Organisation of the imported namespaces.
     /// @param cluster Cluster of the imported namespaces.
-    /// @param client Name of this instance for operators. That of the machine or container by
-    ///     default.
-    /// @param zone Zone of this process. Values of a cluster with this name are preferred.
-    /// @param labels Canaries can be for certain labels.
-    /// @param snapshots Folder for the last accepted values, for a start while the cluster is down.
-    /// @param snapshotSecret Encrypts and signs the files in this folder. The password of the user
-    ///     by default.
+    /// @param client Name under which operators see this instance. Defaults to the host name.
+    /// @param zone Zone of this process. Values of a cluster with this name take precedence.
+    /// @param labels Labels by which a canary release can select this instance.
+    /// @param snapshots Folder in which the last accepted values are saved, so that the application
+    ///     can start while the cluster is down.
+    /// @param snapshotSecret Secret that encrypts and signs the saved files. Defaults to the user's
+    ///     password.
     public record Config(
             @DefaultValue("default") String organisation,
             @DefaultValue("default") String cluster,
@@ -236,15 +261,19 @@ public record AlthingProperties(
         }
     }
 
-    /// @param application Name of this application in the cluster, the same in all instances. That
-    ///     of the application by default.
-    /// @param outbox Whether to create an outbox, which sends the messages of the table
+    /// The properties `althing.transactions.*`, for transactions across services.
+    ///
+    /// @param application Name of this application in the cluster, which must be the same in all
+    ///     instances. Defaults to spring.application.name.
+    /// @param outbox Whether to create an outbox, which sends the messages in the table
     ///     althing_outbox.
     public record Transactions(
             @Nullable String application,
             @DefaultValue("false") boolean outbox) {}
 
-    /// @param grace How long responses may be missing before health is down.
+    /// The properties `althing.health.*`, for the health indicator.
+    ///
+    /// @param grace How long the cluster may fail to respond before the status is down.
     /// @param timeout How long the indicator waits for a response.
     public record Health(
             @DefaultValue("30s") Duration grace,
@@ -255,6 +284,8 @@ public record AlthingProperties(
         }
     }
 
+    /// The properties `althing.metrics.*`.
+    ///
     /// @param enabled Whether to measure the client's requests, if there is a meter registry.
     public record Metrics(@DefaultValue("true") boolean enabled) {}
 }

@@ -23,8 +23,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/// Registers the application in the cluster's service registry, unless another one of Spring Cloud
-/// registers it already: an application can have one only.
+/// Registers the application in the cluster's service registry. It backs off if another Spring
+/// Cloud registry already registers the application, because Spring Cloud allows only one.
 @AutoConfiguration(
         after = AlthingAutoConfiguration.class,
         afterName = {

@@ -11,7 +11,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/// ShedLock's locks. The application itself must enable them with `@EnableSchedulerLock`.
+/// Provides a lock provider for ShedLock. The application must still enable ShedLock with
+/// `@EnableSchedulerLock`.
 @AutoConfiguration(after = AlthingAutoConfiguration.class)
 @ConditionalOnClass(LockProvider.class)
 @ConditionalOnBean(Althing.class)

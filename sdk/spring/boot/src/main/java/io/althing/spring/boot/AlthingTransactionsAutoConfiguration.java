@@ -32,7 +32,7 @@ import org.springframework.transaction.PlatformTransactionManager;
         afterName = {
             "org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration",
             "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration",
-            // Those of Spring Boot 3.
+            // The same classes in Spring Boot 3.
             "org.springframework.boot.autoconfigure.jdbc.DataSourceTransactionManagerAutoConfiguration",
             "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration"
         })
@@ -46,14 +46,16 @@ public final class AlthingTransactionsAutoConfiguration {
         return name.isEmpty() ? otherwise : name;
     }
 
-    /// Closed with the client.
+    /// Provides the API for transactions. It has no destroy method, because it is closed with the
+    /// client.
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
     Transactions althingTransactions(Althing althing, AlthingProperties properties, Environment environment) {
         return althing.transactions().with(TransactionOptions.of(application(properties, environment, "application")));
     }
 
-    /// For applications with one database.
+    /// Adds the database barrier and the optional outbox if the application has a single data
+    /// source.
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({DataSourceUtils.class, PlatformTransactionManager.class})
     @ConditionalOnSingleCandidate(DataSource.class)
@@ -73,7 +75,7 @@ public final class AlthingTransactionsAutoConfiguration {
         }
     }
 
-    /// The annotations. They store arguments as JSON.
+    /// Enables `@Saga`, `@Tcc` and `@Try`, which store method arguments as JSON.
     @Configuration(proxyBeanMethods = false)
     static class WithAnnotations {
         private static Barrier barrier(ObjectProvider<Barrier> ofDatabase, Transactions transactions) {

@@ -7,8 +7,8 @@ import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.context.ApplicationListener;
 
-/// Stops the start with another version of Spring Boot. It would ignore conditions that it does not
-/// know, or leave out beans whose classes have moved.
+/// Fails the startup on an unsupported version of Spring Boot. Such a version would silently ignore
+/// conditions that it does not know, or skip beans whose classes have moved.
 final class BootVersionCheck implements ApplicationListener<ApplicationStartingEvent> {
     private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+).*");
 

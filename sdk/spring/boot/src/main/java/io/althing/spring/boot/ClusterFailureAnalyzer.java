@@ -51,7 +51,7 @@ final class ClusterFailureAnalyzer extends AbstractFailureAnalyzer<AlthingExcept
                 cause);
     }
 
-    /// The property may be a single text or a list.
+    /// Returns the configured endpoints as text, whether the property is a single value or a list.
     private String endpoints() {
         return Binder.get(environment)
                 .bind("althing.endpoints", Bindable.listOf(String.class))

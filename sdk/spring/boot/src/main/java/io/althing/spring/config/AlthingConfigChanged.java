@@ -8,11 +8,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Published when an imported file has changed, after the beans have got the new values.
+/// The event that is published when an imported file has changed, after the beans have received the
+/// new values.
 ///
 /// @param items the values that were added, changed or removed in this file. A file with a higher
-///     priority may hide them
-/// @param release the release that the application has now
+///     priority may override them.
+/// @param release the revision of the release that the application now uses
 public record AlthingConfigChanged(ConfigName name, SortedMap<String, ConfigChange.Item> items, long release)
         implements ItemChanges {
     public AlthingConfigChanged {

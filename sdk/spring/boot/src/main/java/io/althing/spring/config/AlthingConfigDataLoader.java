@@ -7,7 +7,8 @@ import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
 import org.springframework.boot.context.config.ConfigDataResourceNotFoundException;
 
-/// Reads a namespace. Environments without a file are followed, too: it may be released later.
+/// Loads a namespace as one property source per environment. Environments that have no file yet are
+/// subscribed to as well, because a file may be released later.
 final class AlthingConfigDataLoader implements ConfigDataLoader<AlthingConfigDataResource> {
     @Override
     public ConfigData load(ConfigDataLoaderContext context, AlthingConfigDataResource resource) {

@@ -10,8 +10,9 @@ import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
 
-/// Finds what `althing:`, `althing:APPLICATION` or `althing:APPLICATION/NAMESPACE` names. Profiles
-/// are environments.
+/// Resolves the import locations `althing:`, `althing:APPLICATION` and
+/// `althing:APPLICATION/NAMESPACE`. Each active Spring profile selects the environment with the
+/// same name.
 final class AlthingConfigDataLocationResolver implements ConfigDataLocationResolver<AlthingConfigDataResource> {
     private static final String PREFIX = "althing:";
     private static final String DEFAULT = "default";
@@ -24,7 +25,8 @@ final class AlthingConfigDataLocationResolver implements ConfigDataLocationResol
         return location.hasPrefix(PREFIX);
     }
 
-    /// All depends on the profiles.
+    /// Returns nothing, because all locations are resolved in `resolveProfileSpecific`, once the
+    /// profiles are known.
     @Override
     public List<AlthingConfigDataResource> resolve(
             ConfigDataLocationResolverContext context, ConfigDataLocation location) {
@@ -50,7 +52,8 @@ final class AlthingConfigDataLocationResolver implements ConfigDataLocationResol
                 location.isOptional()));
     }
 
-    /// Spring Boot has one resolver for all imports of an application, so they share a client.
+    /// Returns the object that all imports share, so that they use one client. Spring Boot uses one
+    /// resolver for all imports of an application.
     private ImportedConfigs configs(ConfigDataLocationResolverContext context) {
         if (configs == null) {
             AlthingProperties properties = context.getBinder().bindOrCreate("althing", AlthingProperties.class);

@@ -11,8 +11,10 @@ final class AlthingConfigDataResource extends ConfigDataResource {
     private final List<String> environments;
     private final boolean isOptional;
 
-    /// @param environments later ones are preferred
-    /// @param isOptional whether the application starts without it
+    /// Describes an import.
+    ///
+    /// @param environments the environments to read; later ones take precedence
+    /// @param isOptional whether the application may start without this configuration
     AlthingConfigDataResource(
             ImportedConfigs configs,
             String application,

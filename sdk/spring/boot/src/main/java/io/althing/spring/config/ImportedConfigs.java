@@ -34,18 +34,19 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 
-/// The imported configuration of an application. It exists before the application's beans, so it
-/// has a client of its own. A change binds the beans again that it concerns; if one of them refuses
-/// it, the old values stay, and the cluster is told.
+/// Keeps an application's imported configuration up to date. It is created before the application's
+/// beans, so it has its own client. A change rebinds the affected beans. If a bean rejects the
+/// change, the old values stay in use and the failure is reported to the cluster.
 final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
-    /// Spring Cloud publishes it when it has read all configuration again.
+    /// The class name of the event that Spring Cloud publishes after it has reloaded all
+    /// configuration.
     private static final String ENVIRONMENT_CHANGE =
             "org.springframework.cloud.context.environment.EnvironmentChangeEvent";
 
     private final Althing althing;
     private final AlthingProperties properties;
 
-    // Guarded by this, as all changes of values.
+    // This object's monitor guards these fields and all changes of values.
     private final Set<String> changedBeforeStart = new HashSet<>();
     private @Nullable PropertiesRebinder rebinder;
     private boolean isStarted;
@@ -108,7 +109,8 @@ final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
         return options;
     }
 
-    /// The documents of a file are merged, so one that is meant for a profile would apply to all.
+    /// Parses a file. It rejects `spring.config.activate`, because the documents of a file are
+    /// merged, so a document for one profile would apply to all.
     private static Map<String, Object> read(ConfigFile file) throws IOException {
         Map<String, Object> values = values(file);
         if (values.keySet().stream().anyMatch(key -> key.startsWith("spring.config.activate."))) {
@@ -121,7 +123,7 @@ final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
     private static Map<String, Object> values(ConfigFile file) throws IOException {
         return switch (file.format()) {
             case PROPERTIES, JSON -> new TreeMap<>(file.items());
-            // As Spring reads it from a local file.
+            // Use Spring's loader, so that the file is read like a local YAML file.
             case YAML -> {
                 Map<String, Object> values = new TreeMap<>();
                 ByteArrayResource text = new ByteArrayResource(file.text().getBytes(StandardCharsets.UTF_8));
@@ -139,7 +141,8 @@ final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
         };
     }
 
-    /// Makes the values visible, or leaves everything as it was.
+    /// Applies new values to the property source and the beans. If a bean rejects them, restores
+    /// the old values and throws.
     private synchronized Map<String, Object> accept(LivePropertySource source, Map<String, Object> values) {
         Map<String, Object> before = source.replace(values);
         Set<String> changed = ItemChanges.between(before, values).keySet();
@@ -161,7 +164,8 @@ final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
         return values;
     }
 
-    /// Call this before the context makes its beans.
+    /// Connects this object to the application context. Call it before the context creates its
+    /// beans.
     synchronized void attach(ConfigurableApplicationContext starting, LiveProperties live) {
         context = starting;
         rebinder = new PropertiesRebinder(starting, live);
@@ -169,7 +173,8 @@ final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
         starting.addApplicationListener(this);
     }
 
-    /// Child contexts pass their events on to this one.
+    /// Handles lifecycle events. Refresh and close events of child contexts also arrive here, and
+    /// are ignored.
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
         if (event instanceof ContextRefreshedEvent && event.getSource().equals(context)) {
@@ -189,7 +194,8 @@ final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
         changedBeforeStart.clear();
     }
 
-    /// `/actuator/refresh` imports everything again, with another client that knows no beans.
+    /// Puts this object's property sources back after `/actuator/refresh`. That endpoint imports
+    /// everything again with a new client, which is not connected to the beans.
     private void restoreSources() {
         MutablePropertySources all =
                 Objects.requireNonNull(context).getEnvironment().getPropertySources();

@@ -4,14 +4,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.factory.BeanFactory;
 
-/// The newest instance of each record with `@ConfigurationProperties`. A record cannot change, so a
-/// bean that injects the record itself keeps the values of its start. Inject this instead:
+/// Provides the latest values of `@ConfigurationProperties` records. A record is immutable, so a
+/// bean that injects the record directly keeps the values from startup. Inject this class instead:
 ///
 /// ```java
 /// int perSecond = properties.get(Limits.class).perSecond();
 /// ```
 ///
-/// Every application has this bean, also one that imports nothing. It is thread-safe.
+/// This bean exists even if the application imports no configuration. It is thread-safe.
 public final class LiveProperties {
     private final BeanFactory beans;
     private final Map<Class<?>, Object> newest = new ConcurrentHashMap<>();

@@ -13,7 +13,7 @@ final class LivePropertySource extends EnumerablePropertySource<ConfigName> impl
     private volatile Map<String, Object> values = Map.of();
     private volatile boolean isReleased;
 
-    /// What the endpoint `env` shows for a value.
+    /// The origin that the actuator endpoint `env` shows for a value.
     private record ConfigOrigin(ConfigName name) implements Origin {
         @Override
         public String toString() {
@@ -34,7 +34,7 @@ final class LivePropertySource extends EnumerablePropertySource<ConfigName> impl
         return values;
     }
 
-    /// Returns the values before.
+    /// Replaces all values, and returns the previous ones.
     Map<String, Object> replace(Map<String, Object> others) {
         Map<String, Object> before = values;
         values = Map.copyOf(others);
@@ -42,7 +42,7 @@ final class LivePropertySource extends EnumerablePropertySource<ConfigName> impl
         return before;
     }
 
-    /// Whether there is a file, or was one.
+    /// Returns whether this source has ever received a file.
     boolean isReleased() {
         return isReleased;
     }

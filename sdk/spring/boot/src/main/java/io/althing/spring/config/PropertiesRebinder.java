@@ -23,8 +23,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 
-/// Gives changed values to the beans with `@ConfigurationProperties` or `@Value`. All values are
-/// checked before the first bean is changed.
+/// Applies changed values to beans that use `@ConfigurationProperties` or `@Value`. All values are
+/// validated before the first bean is changed.
 final class PropertiesRebinder {
     private static final System.Logger LOG = System.getLogger(PropertiesRebinder.class.getName());
 
@@ -32,7 +32,8 @@ final class PropertiesRebinder {
     private final LiveProperties live;
     private final ValueInjections values;
 
-    /// Must exist before the beans are made.
+    /// Creates a rebinder. Call this before the beans are created, so that it can record their
+    /// `@Value` injections.
     PropertiesRebinder(ConfigurableApplicationContext context, LiveProperties live) {
         this.context = context;
         this.live = live;
@@ -40,10 +41,10 @@ final class PropertiesRebinder {
         context.getBeanFactory().addBeanPostProcessor(values);
     }
 
-    /// Updates the beans that these keys concern.
+    /// Updates the beans that are affected by these keys.
     ///
-    /// @throws RuntimeException if a value is not valid. If a setter has refused it, other beans
-    ///     may have the new values
+    /// @throws RuntimeException if a value is invalid. If a setter rejected it, other beans may
+    ///     already have the new values.
     void rebind(Set<String> keys) {
         if (keys.isEmpty()) {
             return;
@@ -59,7 +60,8 @@ final class PropertiesRebinder {
         tasks.forEach(Runnable::run);
     }
 
-    /// Adds the keys whose values have a placeholder for one of these keys, directly or not.
+    /// Returns these keys, plus all keys whose values refer to them through placeholders, directly
+    /// or indirectly.
     private Set<String> withReferrers(Set<String> keys) {
         Map<String, String> withPlaceholders = new HashMap<>();
         for (PropertySource<?> source : context.getEnvironment().getPropertySources()) {
@@ -116,8 +118,9 @@ final class PropertiesRebinder {
         };
     }
 
-    /// Binds a new object first. That fails if a value is not valid, while the bean is still
-    /// unchanged, and it has the defaults of values that were removed.
+    /// Returns a task that rebinds a mutable bean. If possible, the values are first bound to a new
+    /// instance. That validates them before the bean is changed, and supplies the defaults for
+    /// removed values.
     private Runnable prepareMutable(String name, Object bean, Set<String> properties) {
         ConfigurationPropertiesBindingPostProcessor binder = context.getBean(
                 ConfigurationPropertiesBindingPostProcessor.BEAN_NAME,

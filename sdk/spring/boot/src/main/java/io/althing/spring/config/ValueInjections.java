@@ -24,8 +24,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/// Remembers where beans have `@Value`, and injects the values again whose placeholders resolve to
-/// another text. Beans with Spring Cloud's `@RefreshScope` are made anew instead.
+/// Records the `@Value` injection points of beans, and injects a value again when its placeholders
+/// resolve differently. Beans with Spring Cloud's `@RefreshScope` are recreated instead.
 final class ValueInjections implements InstantiationAwareBeanPostProcessor {
     private static final System.Logger LOG = System.getLogger(ValueInjections.class.getName());
     private static final String REFRESH = "refresh";
@@ -39,7 +39,7 @@ final class ValueInjections implements InstantiationAwareBeanPostProcessor {
         final DependencyDescriptor target;
         final String expression;
 
-        /// Null if the bean gets the value only when it is made.
+        /// Sets a new value; null if the value can be injected only when the bean is created.
         final @Nullable Consumer<@Nullable Object> setter;
 
         volatile String injectedText;
@@ -61,7 +61,8 @@ final class ValueInjections implements InstantiationAwareBeanPostProcessor {
         this.environment = environment;
     }
 
-    /// Beans of other scopes are short-lived, and each new one gets the current values.
+    /// Records the injection points of singleton and refresh-scoped beans. Beans of other scopes
+    /// are short-lived, and each new one gets the current values.
     @Override
     public boolean postProcessAfterInstantiation(Object bean, String name) {
         if (beans.containsBeanDefinition(name)
@@ -80,7 +81,7 @@ final class ValueInjections implements InstantiationAwareBeanPostProcessor {
         Class<?> type = ClassUtils.getUserClass(bean);
         ReflectionUtils.doWithFields(type, field -> addField(found, bean, field));
         for (Method method : ReflectionUtils.getUniqueDeclaredMethods(type, ValueInjections::isInjected)) {
-            // To call a method with further parameters again could repeat an initialisation.
+            // Only call plain setters again. A method with more parameters could repeat an initialisation.
             addParameters(found, method, method.getParameterCount() == 1 ? setter(bean, method) : null);
         }
         Method factory = definition.getResolvedFactoryMethod();
@@ -177,7 +178,8 @@ final class ValueInjections implements InstantiationAwareBeanPostProcessor {
         try {
             return beans.resolveDependency(injection.target, name);
         } catch (RuntimeException e) {
-            // The cluster gets this message. That of the cause has the value, which can be a secret.
+            // This message is sent to the cluster, so it omits the cause's message, which may contain a secret
+            // value.
             throw new IllegalArgumentException(
                     "the bean " + name + " needs a value of the type "
                             + injection.target.getDependencyType().getSimpleName() + " for " + injection.expression,

@@ -10,15 +10,16 @@ import org.springframework.cloud.client.serviceregistry.RegistrationLifecycle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
-/// Registers the application when its web server has started. On shutdown it is drained and removed
-/// before the web server stops. Spring Cloud's own class for this has different constructors in its
-/// versions 4 and 5.
+/// Registers the application when its web server has started. On shutdown, it drains and
+/// deregisters the instance before the web server stops. Spring Cloud's base class is not used,
+/// because its constructors differ between versions 4 and 5.
 public final class AlthingAutoServiceRegistration implements AutoServiceRegistration, SmartLifecycle {
     /// Lifecycles start in ascending order and stop in descending order. The web server starts in
     /// the phase `DEFAULT_PHASE - 2048`, and rejects new requests in `DEFAULT_PHASE - 1024`.
     private static final int AROUND_WEB_SERVER = SmartLifecycle.DEFAULT_PHASE - 512;
 
-    /// Spring Boot sets it when the web server listens. That for management has another one.
+    /// The property in which Spring Boot publishes the port of the running web server. The
+    /// management server uses another property.
     private static final String PORT = "local.server.port";
 
     private final ApplicationContext context;
@@ -28,8 +29,10 @@ public final class AlthingAutoServiceRegistration implements AutoServiceRegistra
     private final Object configuration;
     private volatile @Nullable AlthingRegistration registration;
 
-    /// @param instance describes the application, given the port of its web server
-    /// @param configuration passed on with the event that the instance is registered
+    /// Creates the lifecycle bean.
+    ///
+    /// @param instance creates the registration from the web server's port
+    /// @param configuration the object that `InstanceRegisteredEvent` carries
     public AlthingAutoServiceRegistration(
             ApplicationContext context,
             AlthingServiceRegistry registry,
@@ -43,7 +46,7 @@ public final class AlthingAutoServiceRegistration implements AutoServiceRegistra
         this.configuration = configuration;
     }
 
-    /// Does nothing in an application without a web server.
+    /// Registers the application, unless it has no web server.
     @Override
     public synchronized void start() {
         int port = context.getEnvironment().getProperty(PORT, Integer.class, 0);

@@ -18,7 +18,8 @@ public final class AlthingDiscoveryClient implements DiscoveryClient {
         return "Althing's service registry";
     }
 
-    /// Returns the instances that are available, or were last while the cluster cannot be reached.
+    /// Returns the available instances. If there are none, or the cluster cannot be reached,
+    /// returns the last ones that were available.
     @Override
     public List<ServiceInstance> getInstances(String serviceId) {
         return views.instances(serviceId);

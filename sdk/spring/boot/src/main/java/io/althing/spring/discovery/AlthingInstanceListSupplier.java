@@ -7,8 +7,9 @@ import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 
-/// Gives load balancers the instances of a service, at once and again after each change. It needs
-/// no cache, and is never empty once there has been an instance.
+/// Supplies load balancers with the instances of a service, first the current list and then a new
+/// list after each change. It needs no cache. Once the service has had an instance, the list is
+/// never empty.
 public final class AlthingInstanceListSupplier implements ServiceInstanceListSupplier {
     private final String service;
     private final ServiceViews views;

@@ -10,8 +10,8 @@ import org.springframework.cloud.client.loadbalancer.RetryableRequestContext;
 import org.springframework.cloud.loadbalancer.core.ReactorServiceInstanceLoadBalancer;
 import reactor.core.publisher.Mono;
 
-/// Chooses instances as [ServiceView#pick] does: by weight and zone, and fewer calls for new ones.
-/// A repeated request goes to another instance.
+/// Picks instances like [ServiceView#pick]: by weight and zone, with fewer calls for instances that
+/// are warming up. A retried request goes to another instance if there is one.
 public final class AlthingLoadBalancer implements ReactorServiceInstanceLoadBalancer {
     private final String service;
     private final ServiceViews views;

@@ -7,7 +7,7 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/// As [AlthingDiscoveryClient], without blocking.
+/// The non-blocking variant of [AlthingDiscoveryClient].
 public final class AlthingReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final ServiceViews views;
     private final Services services;

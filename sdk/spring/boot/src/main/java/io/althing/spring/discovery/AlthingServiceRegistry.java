@@ -24,8 +24,10 @@ public final class AlthingServiceRegistry implements ServiceRegistry<AlthingRegi
     private final Duration drainTimeout;
     private final Map<String, Registration> registrations = new ConcurrentHashMap<>();
 
-    /// @param drainTimeout how long to wait until all callers have left an instance; zero for not
-    ///     at all
+    /// Creates the registry.
+    ///
+    /// @param drainTimeout how long deregistration waits for callers to stop using an instance;
+    ///     zero to skip the drain
     public AlthingServiceRegistry(Services services, Duration drainTimeout) {
         this.services = services;
         this.drainTimeout = drainTimeout;
@@ -75,11 +77,13 @@ public final class AlthingServiceRegistry implements ServiceRegistry<AlthingRegi
         }
     }
 
-    /// The client removes what is still registered when it is closed.
+    /// Does nothing, because closing the client deregisters the remaining instances.
     @Override
     public void close() {}
 
-    /// @param status `UP`, `DOWN`, `OUT_OF_SERVICE`, `STARTING` or `DRAINING`
+    /// Sets the state of a registered instance.
+    ///
+    /// @param status `UP`, `DOWN`, `STARTING`, `DRAINING`, or `OUT_OF_SERVICE`, which means `DOWN`
     @Override
     public void setStatus(AlthingRegistration instance, String status) {
         Registration registration = registrations.get(instance.getInstanceId());

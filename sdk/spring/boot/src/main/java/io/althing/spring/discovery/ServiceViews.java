@@ -25,7 +25,9 @@ public final class ServiceViews {
     private final Consumer<ServiceView> onChange;
     private final Map<String, ServiceView> views = new ConcurrentHashMap<>();
 
-    /// @param onChange called with each change of a service
+    /// Creates an object without subscriptions.
+    ///
+    /// @param onChange called with a service's view whenever its instances change
     public ServiceViews(Services services, SubscriptionOptions options, Consumer<ServiceView> onChange) {
         this.services = services;
         this.options = options;
@@ -57,7 +59,8 @@ public final class ServiceViews {
                 metadata);
     }
 
-    /// Returns the instances to call, as soon as they are known.
+    /// Returns the instances to call. If none are known yet, waits for the cluster's first
+    /// response.
     List<org.springframework.cloud.client.ServiceInstance> instances(String service) {
         ServiceView view = of(service);
         if (view.instances().isEmpty()) {

@@ -8,7 +8,7 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 /// Locks of the cluster for Spring Integration 7 and other users of [RenewableLockRegistry].
 /// [RegistryLocks] describes them.
 public final class AlthingLockRegistry extends RegistryLocks implements RenewableLockRegistry<DistributedLock> {
-    /// @param prefix of the names of its locks
+    /// Creates a registry whose lock names all begin with `prefix`.
     public AlthingLockRegistry(Locks locks, String prefix) {
         super(locks, prefix);
     }
@@ -18,7 +18,8 @@ public final class AlthingLockRegistry extends RegistryLocks implements Renewabl
         return new LockWithTtl(this, name(lockKey));
     }
 
-    /// A time to live is the longest hold without a renewal; zero for no limit.
+    /// A lock that accepts a time to live, after which it is released unless it is renewed. Zero
+    /// means no limit.
     private static final class LockWithTtl extends RegistryLock implements DistributedLock {
         LockWithTtl(RegistryLocks registry, String name) {
             super(registry, name, Duration.ZERO);

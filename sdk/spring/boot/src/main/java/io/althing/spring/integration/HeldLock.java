@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// A lock held by one thread, with the number of entries and an optional time to live. The time to
-/// live is measured in this process, not at the cluster, so that it can be renewed at any time. If
-/// the process ends or is paused, the lock is lost with its session.
+/// A lock that one thread holds, with its hold count and an optional time to live. The time to live
+/// is measured in this process, not in the cluster, so that it can be renewed at any time. If the
+/// process exits or is paused for too long, the lock is lost with its session.
 final class HeldLock {
     private final Grant grant;
 
@@ -26,7 +26,9 @@ final class HeldLock {
     private long endNanos;
     private boolean isExpired;
 
-    /// @param ttl zero for none
+    /// Records a new hold.
+    ///
+    /// @param ttl the time to live; zero for no limit
     HeldLock(Grant grant, Duration ttl) {
         this.grant = grant;
         this.ttl = ttl;
@@ -37,6 +39,8 @@ final class HeldLock {
         return grant;
     }
 
+    /// Increments the hold count.
+    ///
     /// @throws ConcurrentModificationException if the lock was lost
     void enter() {
         lock.lock();
@@ -50,7 +54,7 @@ final class HeldLock {
         }
     }
 
-    /// Removes one entry, and returns whether it was the last.
+    /// Decrements the hold count, and returns whether it has reached zero.
     boolean leave() {
         lock.lock();
         try {
@@ -61,7 +65,9 @@ final class HeldLock {
         }
     }
 
-    /// @param other a new time to live; null to restart the current one
+    /// Restarts the time to live.
+    ///
+    /// @param other the new time to live; null to keep the current one
     void renew(@Nullable Duration other) {
         lock.lock();
         try {
@@ -90,7 +96,8 @@ final class HeldLock {
         later.execute(this::expire);
     }
 
-    /// Has no effect if the time was renewed: each renewal has its own timer.
+    /// Releases the lock if its time to live is over. Each renewal starts a new timer, so an
+    /// earlier timer has no effect.
     private void expire() {
         lock.lock();
         try {
@@ -104,7 +111,9 @@ final class HeldLock {
         }
     }
 
-    /// @throws ConcurrentModificationException if the lock was lost before
+    /// Releases the lock in the cluster.
+    ///
+    /// @throws ConcurrentModificationException if the lock was already lost
     void release() {
         if (isExpired()) {
             throw lost(null);
@@ -125,7 +134,8 @@ final class HeldLock {
         }
     }
 
-    /// Spring Integration's other registries report a loss with the same exception.
+    /// Returns the exception for a lost lock. Spring Integration's other registries use the same
+    /// type.
     private ConcurrentModificationException lost(@Nullable AlthingException cause) {
         String text = "the lock " + grant.names().get(0) + " was lost before it was unlocked: its time to live"
                 + " or its session has ended, and other clients may have held it";

@@ -4,13 +4,15 @@ import io.althing.client.coordination.Grant;
 import io.althing.client.coordination.ThreadOwnedLock;
 import java.time.Duration;
 
-/// A lock of the registry, which stores the threads that hold it.
+/// A lock obtained from a registry. The registry, not this object, tracks which thread holds it.
 class RegistryLock extends ThreadOwnedLock {
     private final RegistryLocks registry;
     private final String name;
     private final Duration ttl;
 
-    /// @param ttl longest hold without a renewal; zero for no limit
+    /// Creates a handle for a named lock.
+    ///
+    /// @param ttl the time after which the lock is released unless it is renewed; zero for no limit
     RegistryLock(RegistryLocks registry, String name, Duration ttl) {
         super(registry.lock(name));
         this.registry = registry;
@@ -36,8 +38,10 @@ class RegistryLock extends ThreadOwnedLock {
         return withTtl(other).tryLock(waitTime);
     }
 
+    /// Decrements the calling thread's hold count, and releases the lock when it reaches zero.
+    ///
     /// @throws IllegalMonitorStateException if this thread does not hold the lock
-    /// @throws java.util.ConcurrentModificationException if the lock was lost before: other
+    /// @throws java.util.ConcurrentModificationException if the lock was lost, so that other
     ///     clients may have held it since
     @Override
     public void unlock() {

@@ -28,15 +28,16 @@ public abstract class RegistryLocks {
     /// thread.
     private final Map<Holder, HeldLock> held = new ConcurrentHashMap<>();
 
-    /// @param prefix of the names of its locks
+    /// Creates a registry whose lock names all begin with `prefix`.
     protected RegistryLocks(Locks locks, String prefix) {
         this.locks = locks;
         this.prefix = prefix;
     }
 
-    /// Returns the lock of a key. Its name is the key's text.
+    /// Returns the lock for a key. The lock's name is the registry's prefix followed by
+    /// `lockKey.toString()`.
     ///
-    /// @throws IllegalArgumentException if the text is empty
+    /// @throws IllegalArgumentException if that string is empty
     public Lock obtain(Object lockKey) {
         return new RegistryLock(this, name(lockKey), Duration.ZERO);
     }
@@ -54,8 +55,8 @@ public abstract class RegistryLocks {
         held(name(lockKey)).renew(ttl);
     }
 
-    /// Returns the fencing token of the calling thread's hold: let the protected resource refuse
-    /// smaller ones, as the guards in `io.althing.client.guard` do.
+    /// Returns the fencing token of the lock that the calling thread holds. The protected resource
+    /// should reject smaller tokens, as the guards in `io.althing.client.guard` do.
     ///
     /// @throws IllegalMonitorStateException if this thread does not hold the lock
     public Fence fence(Object lockKey) {
@@ -74,7 +75,8 @@ public abstract class RegistryLocks {
         return locks.lock(name);
     }
 
-    /// Counts another entry if this thread holds the lock; otherwise returns false.
+    /// If this thread already holds the lock, increments its hold count and returns true. Otherwise
+    /// returns false.
     boolean reenter(String name) {
         HeldLock own = held.get(Holder.here(name));
         if (own != null) {

@@ -4,7 +4,7 @@ import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/// JSON with Jackson 3.
+/// A [JsonCodec] that uses Jackson 3.
 public record Jackson3Codec(JsonMapper mapper) implements JsonCodec {
     @Override
     public String write(Object value) {

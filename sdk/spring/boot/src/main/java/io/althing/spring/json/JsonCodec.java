@@ -3,11 +3,13 @@ package io.althing.spring.json;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
-/// Writes and reads the JSON of `@Saga`, `@Try` and `@AlthingListener`. The starter uses the
-/// application's Jackson: 2 with Spring Boot 3, and 3 with Spring Boot 4. A bean of this type
-/// replaces it. All methods throw unchecked exceptions for values that do not fit.
+/// Converts the arguments of `@Saga`, `@Try` and `@AlthingListener` methods to and from JSON. By
+/// default the starter uses the application's Jackson: version 2 with Spring Boot 3, and version 3
+/// with Spring Boot 4. Define a bean of this type to replace it. All methods throw unchecked
+/// exceptions if a value cannot be converted.
 public interface JsonCodec {
-    /// For applications without Jackson: only the use of JSON fails.
+    /// The fallback for applications without Jackson. Its methods throw, so the application fails
+    /// only if it needs JSON.
     JsonCodec MISSING = new JsonCodec() {
         @Override
         public String write(Object value) {

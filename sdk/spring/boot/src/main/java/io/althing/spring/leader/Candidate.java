@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// This process as a candidate in one election: it waits, leads, and becomes a candidate again
-/// until it is stopped. One thread does all of this and publishes the events, so they are in order.
+/// Represents this process in one election. It campaigns, leads, and campaigns again until it is
+/// stopped. A single thread does this and publishes the events, so they are in order.
 final class Candidate {
     private static final System.Logger LOG = System.getLogger(Candidate.class.getName());
     private static final long PAUSE_SECONDS = 1;

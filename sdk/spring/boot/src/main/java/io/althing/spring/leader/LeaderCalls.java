@@ -8,7 +8,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
-/// The running methods with [Leader].
+/// Tracks the running calls of [Leader] methods, so that they can be awaited or interrupted when
+/// the leadership ends.
 final class LeaderCalls {
     /// Guards all fields below, so that a thread is never interrupted after its method has
     /// returned.
@@ -42,8 +43,8 @@ final class LeaderCalls {
         }
     }
 
-    /// Registers a call if `isLeading` returns true. After it has returned false, [#drain] covers
-    /// all calls that have started.
+    /// Registers a call if `isLeading` returns true. The check is made under the lock, so once it
+    /// returns false, [#drain] sees every call that has started.
     Optional<LeaderCall> begin(BooleanSupplier isLeading, boolean isInterruptible) {
         lock.lock();
         try {
@@ -58,7 +59,7 @@ final class LeaderCalls {
         }
     }
 
-    /// Interrupts the calls that requested it.
+    /// Interrupts the running calls whose annotation sets `interruptOnLoss`.
     void interrupt() {
         lock.lock();
         try {
@@ -73,7 +74,7 @@ final class LeaderCalls {
         }
     }
 
-    /// Waits until no call is running, at most for `atMost`. Returns whether none is.
+    /// Waits up to `atMost` for all running calls to finish, and returns whether they have.
     boolean drain(Duration atMost) {
         long leftNanos = atMost.toNanos();
         lock.lock();

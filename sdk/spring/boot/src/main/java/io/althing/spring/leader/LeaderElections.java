@@ -16,12 +16,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
-/// The elections of this application: those of `althing.elections`, those named by [Leader], and
+/// Runs this application's elections: those in `althing.elections`, those named by [Leader], and
 /// those added with [#stand].
 ///
-/// It becomes a candidate after everything else has started, and ends among the first when the
-/// application stops: it waits for running methods, publishes [LeadershipLost], and then lets the
-/// next candidate lead.
+/// The process becomes a candidate after everything else has started, and withdraws early in the
+/// shutdown. A leader then waits for running methods, publishes [LeadershipLost], and lets the next
+/// candidate lead.
 public final class LeaderElections implements SmartLifecycle {
     private static final System.Logger LOG = System.getLogger(LeaderElections.class.getName());
 
@@ -37,8 +37,11 @@ public final class LeaderElections implements SmartLifecycle {
     private final Map<String, Candidate> standing = new TreeMap<>();
     private boolean isRunning;
 
-    /// @param locks of the cluster; null if there is no client: then this process never leads
-    /// @param terms options by the name of the election
+    /// Creates the elections, without starting them.
+    ///
+    /// @param locks the cluster's locks; null if there is no client, in which case this process
+    ///     never leads
+    /// @param terms returns the options for an election's name
     /// @param drainTimeout how long to wait for running methods before another process may lead
     /// @param events publishes the events
     public LeaderElections(
@@ -143,7 +146,8 @@ public final class LeaderElections implements SmartLifecycle {
         }
     }
 
-    /// Spring limits how long it waits for the callback.
+    /// Stops on a separate thread and then runs the callback, so that Spring's shutdown timeout
+    /// applies.
     @Override
     public void stop(Runnable callback) {
         Thread waiting = new Thread(

@@ -30,7 +30,9 @@ public final class LeaderMethods extends AbstractBeanFactoryAwareAdvisingPostPro
     private final transient Set<String> found = ConcurrentHashMap.newKeySet();
     private volatile boolean isReady;
 
-    /// @param elections called when first needed, after other beans have been created
+    /// Creates the post-processor.
+    ///
+    /// @param elections supplies the elections lazily, after the other beans have been created
     public LeaderMethods(Supplier<LeaderElections> elections) {
         this.elections = elections;
         // Proxies the class, because the method may not belong to an interface.
@@ -94,7 +96,8 @@ public final class LeaderMethods extends AbstractBeanFactoryAwareAdvisingPostPro
         }
     }
 
-    /// The elections must not be created before all other beans are available.
+    /// Records an election, and joins it once all singletons exist. The elections bean must not be
+    /// created earlier.
     private void stand(String election) {
         found.add(election);
         if (isReady) {

@@ -1,8 +1,8 @@
 package io.althing.spring.leader;
 
-/// This process now leads an election. Published to the application context on a thread of the
-/// election; a slow listener delays the next event of this election.
+/// The application event that this process has become the leader of an election. It is published on
+/// the election's own thread, so a slow listener delays that election's next event.
 ///
-/// @param election its name
-/// @param token the fencing token: greater than those of all earlier leaders
+/// @param election the election's name
+/// @param token the fencing token, which is greater than those of all earlier leaders
 public record LeadershipAcquired(String election, long token) {}

@@ -27,12 +27,13 @@ public @interface AlthingListener {
     /// Name of the topic. Placeholders such as `${orders.topic}` are replaced.
     String topic();
 
-    /// Applications with the same group share the messages. Placeholders are replaced.
+    /// The consumer group. Applications in the same group divide the messages among themselves.
+    /// Placeholders are replaced.
     String group();
 
-    /// Tags, such as `paid || cancelled`; empty for all messages.
+    /// The tags to receive, such as `paid || cancelled`; empty for all messages.
     String filter() default "";
 
-    /// How many calls run at the same time.
+    /// The maximum number of concurrent calls of the method.
     int concurrency() default 16;
 }

@@ -34,8 +34,10 @@ public final class ListenerMethods implements BeanPostProcessor, EmbeddedValueRe
 
     private record Listener(Object bean, Method method, AlthingListener annotation) {}
 
-    /// @param client called when the application starts
-    /// @param json called for messages that are read as JSON
+    /// Creates the post-processor.
+    ///
+    /// @param client supplies the client when the application starts
+    /// @param json supplies the codec when a message must be parsed as JSON
     public ListenerMethods(Supplier<Althing> client, Supplier<JsonCodec> json) {
         this.client = client;
         this.json = json;
@@ -107,7 +109,7 @@ public final class ListenerMethods implements BeanPostProcessor, EmbeddedValueRe
         return type == String.class ? message.text() : json.get().read(message.text(), type);
     }
 
-    /// Closes all consumers at the same time: each may wait for calls that run.
+    /// Closes all consumers in parallel, because each may wait for its running calls.
     @Override
     public void stop() {
         isRunning = false;

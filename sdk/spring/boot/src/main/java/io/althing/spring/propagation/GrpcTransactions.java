@@ -39,7 +39,8 @@ public final class GrpcTransactions implements ClientInterceptor, ServerIntercep
         };
     }
 
-    /// The method of a unary call runs when the caller has sent everything.
+    /// Runs the server's method in the caller's transaction. It wraps `onHalfClose`, because that
+    /// is where gRPC invokes a unary method.
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

@@ -18,23 +18,24 @@ import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
-/// ShedLock's locks as keys of the cluster, each with its own lease.
+/// Stores ShedLock's locks as keys in the cluster, each with its own lease.
 ///
-/// The key exists while the lock is taken. Its lease lasts for `lockAtMostFor`, also if the process
-/// ends: ShedLock's users expect this, and session locks would end sooner. The cluster measures the
-/// time, so the clocks of the machines do not matter. It is rounded up to whole seconds, raised by
-/// servers to a minimum that outlasts an election, 2 s by default, and restarted by a new leader of
-/// the cluster. `lockAtLeastFor` is exact while the process runs.
+/// A key exists while its lock is held. Its lease lasts for `lockAtMostFor`, even if the process
+/// exits. ShedLock's users expect this, and a session lock would be released sooner. The cluster
+/// measures that time, so the applications' clocks do not matter. The time is rounded up to whole
+/// seconds and to the servers' minimum TTL, 2 s by default, and it restarts when the cluster elects
+/// a new leader. `lockAtLeastFor` is exact as long as the process runs.
 ///
-/// As with every lock that ends by time, a job that takes longer than `lockAtMostFor` may run
-/// twice.
+/// As with every lock that expires, a job that takes longer than `lockAtMostFor` may run twice.
 public final class AlthingLockProvider implements ExtensibleLockProvider {
     private final Althing althing;
     private final String prefix;
     private final String label;
 
-    /// @param prefix of the keys
-    /// @param label the value of the keys: shows operators who holds the lock
+    /// Creates the provider.
+    ///
+    /// @param prefix the prefix of the locks' keys
+    /// @param label the text in the keys' values that shows operators who holds a lock
     public AlthingLockProvider(Althing althing, String prefix, String label) {
         this.althing = althing;
         this.prefix = prefix;
@@ -89,7 +90,8 @@ public final class AlthingLockProvider implements ExtensibleLockProvider {
         return Duration.ofSeconds(Math.max(time.plusSeconds(1).minusNanos(1).toSeconds(), 1));
     }
 
-    /// Returns the lock with new times, if it has not ended.
+    /// Moves a held lock to a new lease with the new time limits. Returns an empty result if the
+    /// lock has expired.
     Optional<KeyLock> extend(KeyLock lock, LockConfiguration configuration) {
         Optional<Lease> longer = put(
                 Condition.valueIs(lock.key(), lock.mark()), lock.key(), lock.mark(), configuration.getLockAtMostFor());
@@ -97,9 +99,9 @@ public final class AlthingLockProvider implements ExtensibleLockProvider {
         return longer.map(lease -> new KeyLock(this, configuration, lock.key(), lock.mark(), lease));
     }
 
-    /// Releases the lock, at once or after this time. If the lock has ended, there is nothing to
-    /// do: another holder's key has another lease. An interrupted thread releases it, too, and
-    /// stays interrupted.
+    /// Releases the lock, either now or after the given time. If the lock has already expired, this
+    /// has no effect, because another holder's key has another lease. An interrupted thread also
+    /// releases the lock, and keeps its interrupt flag.
     void end(KeyLock lock, Duration after) {
         boolean isInterrupted = Thread.interrupted();
         try {
@@ -116,7 +118,7 @@ public final class AlthingLockProvider implements ExtensibleLockProvider {
             revoke(lock.lease());
             return;
         }
-        // The lease ends the lock if this process does not live long enough.
+        // Move the key to a shorter lease, which releases the lock even if this process exits first.
         Condition isUnchanged = Condition.valueIs(lock.key(), lock.mark());
         put(isUnchanged, lock.key(), lock.mark(), after).ifPresent(lease -> {
             althing.leases().revoke(lock.lease().id());

@@ -3,7 +3,7 @@ package io.althing.spring.transaction;
 import io.althing.client.transaction.Call;
 import io.althing.client.transaction.Reply;
 
-/// Makes the work of a call happen once.
+/// Runs a participant's work for a call, and guards it against duplicate and late calls.
 public interface Barrier {
     /// The work of a participant.
     @FunctionalInterface

@@ -5,14 +5,15 @@ import io.althing.client.transaction.Reply;
 import io.althing.client.transaction.TransactionKind;
 import io.althing.client.transaction.Transactions;
 
-/// For applications without a database. A call that was interrupted is done again, so the work must
-/// be harmless when it is repeated. A `cancel` can follow a `try` that was refused or has failed,
-/// so it must find out whether something is reserved.
+/// A barrier that the cluster stores, for applications without a database. A duplicate call runs
+/// the work again, because the first may have been interrupted, so the work must be idempotent. A
+/// `cancel` can follow a `try` that was refused or failed, so it must check whether anything is
+/// reserved.
 public record ClusterBarrier(Transactions transactions) implements Barrier {
     @Override
     public Reply run(Call call, Work work) throws Exception {
-        // The cluster knows that the step has come, but not whether it has changed something. Older clients
-        // report `try` as failed after each exception, also if the reservation was made.
+        // The barrier knows only that the step was called, so skip the compensation of a refused saga step here. Do
+        // not skip a TCC cancel: older clients report `try` as failed after any exception, even if it reserved.
         boolean isRefusedStep = call.kind() == TransactionKind.SAGA
                 && call.direction() == Call.Direction.BACKWARD
                 && call.tried() == Call.Tried.FAILED;

@@ -11,8 +11,8 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The transaction that the code of this thread takes part in: that of a method with [Tcc], or that
-/// of the caller, whose id came with a request.
+/// Holds the transaction that the current thread takes part in. It was either begun by a [Tcc]
+/// method, or named in the headers of an incoming request.
 public final class CurrentTransaction {
     private static final ThreadLocal<@Nullable OpenTransaction> CURRENT = new ThreadLocal<>();
     private static final String TRY = "try";
@@ -54,7 +54,7 @@ public final class CurrentTransaction {
     /// @throws IllegalArgumentException if the headers are not valid
     public static <R extends @Nullable Object> R receive(
             Transactions transactions, Function<String, @Nullable String> header, Callable<R> code) throws Exception {
-        // The cluster's own calls have these headers, too, and are no transaction of the caller.
+        // Calls to a specific branch, such as the cluster's, also have these headers but must not join.
         if (!TRY.equals(header.apply(HttpCalls.DIRECTION)) || header.apply(HttpCalls.BRANCH) != null) {
             return code.call();
         }

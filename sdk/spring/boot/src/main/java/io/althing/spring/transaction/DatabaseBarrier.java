@@ -12,14 +12,16 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 
-/// Runs each call in a database transaction of Spring, which the work joins. The barrier's row is a
-/// part of it.
+/// A barrier that runs each call in a new Spring database transaction. The work joins that
+/// transaction, and the barrier's row is written in it too.
 public final class DatabaseBarrier implements Barrier {
     private final DataSource dataSource;
     private final PlatformTransactionManager transactionManager;
     private final JdbcBarrier barrier;
 
-    /// @param transactionManager that of the data source
+    /// Creates the barrier.
+    ///
+    /// @param transactionManager the transaction manager of `dataSource`
     public DatabaseBarrier(DataSource dataSource, PlatformTransactionManager transactionManager) {
         this.dataSource = dataSource;
         this.transactionManager = transactionManager;
@@ -31,7 +33,7 @@ public final class DatabaseBarrier implements Barrier {
         if (call.direction() == Call.Direction.CHECK) {
             return barrier.check(call.transaction());
         }
-        // A new one, because what is reserved must be committed before the decision.
+        // Use a new transaction, because the reservation must be committed before the overall decision.
         TransactionStatus status = transactionManager.getTransaction(
                 new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW));
         Reply reply;

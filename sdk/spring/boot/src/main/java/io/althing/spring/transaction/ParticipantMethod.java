@@ -11,9 +11,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
-/// A method of a bean that the cluster calls. Its arguments are stored as a JSON array.
+/// A bean method that the cluster calls. Its arguments are stored as a JSON array.
 ///
-/// @param bean perhaps a proxy, such as that of `@Transactional`
+/// @param bean the bean, which may be a proxy, such as for `@Transactional`
 record ParticipantMethod(Object bean, Method method, JsonCodec json) {
     ParticipantMethod {
         Class<?> result = method.getReturnType();
@@ -28,11 +28,10 @@ record ParticipantMethod(Object bean, Method method, JsonCodec json) {
         ReflectionUtils.makeAccessible(method);
     }
 
-    /// Finds another method of the same class.
+    /// Finds a method by its name and parameter types.
     ///
-    /// @param role for the error message
-    /// @param parameters its parameters
-    /// @throws IllegalStateException if there is none
+    /// @param role what the method is needed for, which the error message mentions
+    /// @throws IllegalStateException if there is no such method
     static Method find(Class<?> type, String name, String role, Class<?>... parameters) {
         Method found = ReflectionUtils.findMethod(type, name, parameters);
         if (found == null) {
@@ -46,8 +45,8 @@ record ParticipantMethod(Object bean, Method method, JsonCodec json) {
         return Bytes.of(json.write(arguments));
     }
 
-    /// A parameter of the type [Call] gets the call, the others the values of the array in their
-    /// order.
+    /// Invokes the method. A parameter of type [Call] receives the call, and the other parameters
+    /// receive the elements of the JSON array in order.
     Reply run(Call call) throws Exception {
         String values = call.input().utf8();
         Class<?>[] types = method.getParameterTypes();

@@ -31,7 +31,7 @@ import org.springframework.util.ReflectionUtils;
 ///         .isCommitted();
 /// ```
 public final class Sagas implements SmartInitializingSingleton, DisposableBean {
-    /// The input is encoded already.
+    /// A codec that passes bytes through, because the input is already encoded as JSON.
     private static final Codec<Bytes> BYTES = new Codec<>() {
         @Override
         public Bytes encode(Bytes value) {
@@ -108,12 +108,13 @@ public final class Sagas implements SmartInitializingSingleton, DisposableBean {
         return action(bean, method);
     }
 
-    /// Starts a saga, and completes when it is over. See [Transactions#run].
+    /// Starts a saga, and completes when it has committed or been rolled back. See
+    /// [Transactions#run].
     ///
-    /// @param saga the class with [Saga]
-    /// @param id unique in the cluster; 1 to 128 characters. To start a saga again with the same id
-    ///     has no effect
-    /// @param input of all steps; stored as JSON
+    /// @param saga the class that is annotated with [Saga]
+    /// @param id an id that is unique in the cluster, of 1 to 128 characters. Starting the same
+    ///     saga again has no effect.
+    /// @param input the input for all steps, which is stored as JSON
     public Answer<TransactionDescription> run(Class<?> saga, String id, Object input) {
         return transactions.run(saga(saga, id, input));
     }

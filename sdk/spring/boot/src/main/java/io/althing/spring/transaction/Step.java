@@ -6,14 +6,15 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// A step of a [Saga]. Its name in the cluster is that of the method.
+/// Marks a method as a step of a [Saga]. The method's name becomes the step's name in the cluster.
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Step {
-    /// Steps run in this order; those with the same number run at the same time.
+    /// The step's position. Steps run in ascending order, and steps with the same number run
+    /// concurrently.
     int value();
 
-    /// The method that undoes it. Empty if there is nothing to undo.
+    /// The name of the method that compensates this step; empty if there is nothing to undo.
     String undo() default "";
 }

@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// A method that is a transaction with try, confirm and cancel:
+/// Runs a method as a TCC (try, confirm, cancel) transaction:
 ///
 /// ```java
 /// @Tcc
@@ -16,12 +16,12 @@ import java.lang.annotation.Target;
 /// }
 /// ```
 ///
-/// When it returns, the transaction is committed: the cluster calls `confirm` of each participant
-/// until it succeeds. After an exception it is rolled back, and the cluster calls `cancel`. Within
-/// a method with this annotation, or in a service that was called by one, it takes part in the same
-/// transaction.
+/// If the method returns, the transaction commits, and the cluster calls each participant's
+/// `confirm` until it succeeds. If the method throws, the transaction rolls back, and the cluster
+/// calls `cancel`. A `@Tcc` method that is called by another one, even from another service, joins
+/// the caller's transaction.
 ///
-/// Spring intercepts calls from other beans only, and no private, static or final methods.
+/// Spring intercepts only calls from other beans, and never private, static or final methods.
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

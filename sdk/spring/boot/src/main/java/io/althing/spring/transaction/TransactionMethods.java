@@ -33,8 +33,8 @@ public final class TransactionMethods extends AbstractBeanFactoryAwareAdvisingPo
     private final transient Supplier<TryMethods> tryMethods;
     private final transient List<Found> found = new ArrayList<>();
 
-    /// @param transactions and `tryMethods` are called when first needed, after other beans have
-    ///     been created
+    /// Creates the post-processor. Both suppliers are called lazily, after the other beans have
+    /// been created.
     public TransactionMethods(Supplier<Transactions> transactions, Supplier<TryMethods> tryMethods) {
         this.transactions = transactions;
         this.tryMethods = tryMethods;
@@ -44,7 +44,7 @@ public final class TransactionMethods extends AbstractBeanFactoryAwareAdvisingPo
         Pointcut reserve = new AnnotationMatchingPointcut(null, Try.class, true);
         this.advisor = new DefaultPointcutAdvisor(
                 new ComposablePointcut(begin).union(reserve), (MethodInterceptor) this::call);
-        // Outside of `@Transactional`: a database transaction ends before the decision.
+        // Wrap `@Transactional`, so that the database transaction ends before the TCC decision.
         setBeforeExistingAdvisors(true);
     }
 

@@ -41,8 +41,11 @@ public final class TransactionalOutbox implements SmartInitializingSingleton, Di
         relay = OutboxRelay.start(transactions, dataSource);
     }
 
-    /// @throws IllegalStateException outside of a transaction: call it from a method with
-    ///     `@Transactional`
+    /// Writes a message to the outbox in the current database transaction. It is sent after the
+    /// commit.
+    ///
+    /// @throws IllegalStateException if there is no transaction; call this from a `@Transactional`
+    ///     method
     public void send(Message message) {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalStateException("message '" + message.id()

@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// A method that reserves something in a transaction, see [Tcc]:
+/// Marks a method that makes a reservation in a [Tcc] transaction:
 ///
 /// ```java
 /// @Try(confirm = "sell", cancel = "release")
@@ -17,20 +17,21 @@ import java.lang.annotation.Target;
 /// public void release(int item) { … }
 /// ```
 ///
-/// The other two have the same parameters, whose values are stored in the cluster as JSON. Any
-/// instance of the application can be called. With a `DataSource`, each method runs in a database
-/// transaction of its own, with a row in `althing_barriers`: its effect happens once, and `cancel`
-/// only undoes what was reserved.
+/// The confirm and cancel methods must have the same parameters as this method. The cluster stores
+/// the arguments as JSON, and may call these methods in any instance of the application. With a
+/// `DataSource`, each method runs in its own database transaction, together with a row in
+/// `althing_barriers`. It then takes effect only once, and `cancel` runs only if something was
+/// reserved.
 ///
-/// An exception rolls the whole transaction back, also if the caller catches it. To let the caller
-/// go on without this reservation, return [io.althing.client.transaction.Reply#refused].
+/// An exception rolls back the whole transaction, even if the caller catches it. To let the caller
+/// continue without this reservation, return [io.althing.client.transaction.Reply#refused].
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Try {
-    /// The method that uses what is reserved. It is called until it succeeds.
+    /// The name of the method that confirms the reservation. It is retried until it succeeds.
     String confirm();
 
-    /// The method that gives it back. It is called until it succeeds.
+    /// The name of the method that releases the reservation. It is retried until it succeeds.
     String cancel();
 }

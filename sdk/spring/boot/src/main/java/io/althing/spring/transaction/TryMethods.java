@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.DisposableBean;
 
-/// Calls methods with [Try] as participants, and later their `confirm` or `cancel` when the cluster
-/// says so.
+/// Runs [Try] methods as branches of the current transaction, and handles the cluster's later calls
+/// to confirm or cancel them.
 public final class TryMethods implements DisposableBean {
     private record Pair(ParticipantMethod confirm, ParticipantMethod cancel) {}
 
@@ -30,25 +30,32 @@ public final class TryMethods implements DisposableBean {
     private final Map<String, Pair> pairs = new ConcurrentHashMap<>();
     private volatile @Nullable Participant participant;
 
-    /// @param application its name, the same in all instances; empty if it has no method with [Try]
+    /// Creates an instance without methods.
+    ///
+    /// @param application the application's name, which must be the same in all instances; it may
+    ///     be empty only if there are no [Try] methods
     public TryMethods(Transactions transactions, String application, Barrier barrier, JsonCodec json) {
         this.transactions = transactions;
         this.application = application;
-        // A saga or a sender of messages can have the name of the application, and cannot answer these calls.
+        // Add a suffix, because a saga or message sender may use the plain name and cannot handle these calls.
         this.name = application + "-try";
         this.barrier = barrier;
         this.json = json;
     }
 
-    /// @param type that of the bean: several may inherit the method
+    /// Returns the action name of a [Try] method.
+    ///
+    /// @param type the bean's class, which is part of the name because several beans may inherit
+    ///     the method
     private static String action(Class<?> type, Method method) {
         return type.getSimpleName() + "." + method.getName();
     }
 
-    /// Lets the cluster call the methods that belong to this one.
+    /// Registers the confirm and cancel methods of a [Try] method, so that the cluster can call
+    /// them.
     ///
-    /// @throws IllegalStateException if they do not exist, or if the cluster could not tell this
-    ///     method from another one, also of another application
+    /// @throws IllegalStateException if they do not exist, if another method has the same action
+    ///     name, or if the application has no name
     void add(Object bean, Method method, Try tried) {
         if (application.isEmpty()) {
             throw new IllegalStateException("@Try needs a name of this application, so that the cluster does not call"
@@ -65,7 +72,7 @@ public final class TryMethods implements DisposableBean {
         }
     }
 
-    /// Connects to the cluster, if there are such methods.
+    /// Starts receiving the cluster's calls, if any [Try] methods are registered.
     void start() {
         if (!pairs.isEmpty()) {
             participant = transactions.participate(name, this::finish);

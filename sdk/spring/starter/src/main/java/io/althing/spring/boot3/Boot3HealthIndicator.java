@@ -6,12 +6,14 @@ import java.time.Duration;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
-/// [ActuatorCheck] for the actuator of Spring Boot 3.
+/// Reports the result of an [ActuatorCheck] to the actuator of Spring Boot 3.
 public final class Boot3HealthIndicator extends AbstractHealthIndicator {
     private final ActuatorCheck health;
 
-    /// @param timeout longest wait for a response
-    /// @param grace how long responses may be missing before health is down
+    /// Creates the indicator.
+    ///
+    /// @param timeout how long one check waits for a response
+    /// @param grace how long the cluster may fail to respond before the status is down
     public Boot3HealthIndicator(Althing althing, Duration timeout, Duration grace) {
         super("the cluster could not be reached");
         this.health = new ActuatorCheck(althing, timeout, grace);

@@ -6,7 +6,7 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 
 /// Locks of the cluster for Spring Integration 6. [RegistryLocks] describes them.
 public final class Boot3LockRegistry extends RegistryLocks implements RenewableLockRegistry {
-    /// @param prefix of the names of its locks
+    /// Creates a registry whose lock names all begin with `prefix`.
     public Boot3LockRegistry(Locks locks, String prefix) {
         super(locks, prefix);
     }

@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
-/// JSON with Jackson 2.
+/// A [JsonCodec] that uses Jackson 2.
 record Jackson2Codec(ObjectMapper mapper) implements JsonCodec {
     @Override
     public String write(Object value) {
