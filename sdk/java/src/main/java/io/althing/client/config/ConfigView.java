@@ -217,7 +217,7 @@ public final class ConfigView<T> implements AutoCloseable {
             isFromSnapshot = false;
             started.complete(this);
             report(wire, ConfigStatus.APPLIED, "");
-            tellListeners(before);
+            notifyListeners(before);
             if (snapshots != null) {
                 snapshots.write(wire);
             }
@@ -260,11 +260,11 @@ public final class ConfigView<T> implements AutoCloseable {
                     System.Logger.Level.WARNING,
                     why + ": the configuration " + name + " is the one that was saved at " + saved.savedAt());
             started.complete(this);
-            tellListeners(null);
+            notifyListeners(null);
         }
     }
 
-    private void tellListeners(@Nullable Current<T> before) {
+    private void notifyListeners(@Nullable Current<T> before) {
         Current<T> now = current;
         if (now != null && (before == null || !before.file().equals(now.file()))) {
             T old = before == null ? null : before.value();
@@ -283,7 +283,10 @@ public final class ConfigView<T> implements AutoCloseable {
         try {
             return file.hasItems() ? file.items() : Map.of();
         } catch (IllegalArgumentException e) {
-            LOG.log(System.Logger.Level.WARNING, "listeners of " + name + " see a file without items", e);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "cannot parse " + name + " into items, so listeners get no items for this file",
+                    e);
             return Map.of();
         }
     }

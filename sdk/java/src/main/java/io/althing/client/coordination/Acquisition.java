@@ -106,7 +106,7 @@ public final class Acquisition {
                 .build();
         private final ClaimCancellation claimCancellation =
                 new ClaimCancellation(rpc, session, claimant, FIRST_REQUEST, claim.resources());
-        private volatile boolean isTwice;
+        private volatile boolean wasResent;
 
         void ask(Duration atMost) {
             boolean isForever = isForever(atMost);
@@ -117,18 +117,20 @@ public final class Acquisition {
             patient.ask(
                             LocksGrpc.getAcquireMethod(),
                             claim.toWire(claimant, FIRST_REQUEST, isForever ? -1 : atMost.toMillis()),
-                            this::again,
+                            this::markResent,
                             RetryMode.DEDUPLICATED,
                             answer -> answer)
                     .directly((answer, failure) -> {
                         List<Long> tokens = answer == null ? List.of() : answer.getTokensList();
                         long grantedNanos = clock == null ? askedNanos : clock.stop(tokens);
                         if (answer != null && answer.getAcquired()) {
-                            List<ClaimCancellation> late = isTwice ? List.of(claimCancellation) : List.of();
-                            granted(new Grant(rpc, session, claim, claimant, tokens, grantedNanos, late));
+                            List<ClaimCancellation> duplicateCancellations =
+                                    wasResent ? List.of(claimCancellation) : List.of();
+                            granted(new Grant(
+                                    rpc, session, claim, claimant, tokens, grantedNanos, duplicateCancellations));
                             return;
                         }
-                        if (isTwice || isOpen(failure)) {
+                        if (wasResent || isOutcomeUnknown(failure)) {
                             claimCancellation.begin();
                         }
                         if (failure == null || isCancelled(failure)) {
@@ -139,8 +141,8 @@ public final class Acquisition {
                     });
         }
 
-        private AcquireRequest again(AcquireRequest unsure) {
-            isTwice = true;
+        private AcquireRequest markResent(AcquireRequest unsure) {
+            wasResent = true;
             return unsure;
         }
 
@@ -149,7 +151,7 @@ public final class Acquisition {
         }
 
         /// Whether the outcome at the cluster is unknown.
-        private boolean isOpen(@Nullable AlthingException failure) {
+        private boolean isOutcomeUnknown(@Nullable AlthingException failure) {
             return failure != null
                     && !(failure instanceof RefusedException)
                     && !(failure instanceof SessionLostException);

@@ -65,13 +65,15 @@ public final class Grant implements AutoCloseable {
     private final long endNanos;
     private final AtomicReference<State> state = new AtomicReference<>(State.HELD);
     private final AtomicLong requests = new AtomicLong(1);
-    private final List<ClaimCancellation> late;
+    private final List<ClaimCancellation> duplicateCancellations;
     private final CompletableFuture<Loss> loss = new CompletableFuture<>();
     private final @Nullable ScheduledTask end;
     private final Instant since = Instant.now();
 
-    /// @param late cancellations for duplicates of this claim that may still arrive; they start
-    ///     once the grant ends
+    /// Records a grant that the cluster has reported.
+    ///
+    /// @param duplicateCancellations cancel duplicates of this claim that may still arrive; they
+    ///     start once the grant ends
     Grant(
             Rpc rpc,
             Session session,
@@ -79,13 +81,13 @@ public final class Grant implements AutoCloseable {
             Claimant claimant,
             List<Long> tokens,
             long grantedNanos,
-            List<ClaimCancellation> late) {
+            List<ClaimCancellation> duplicateCancellations) {
         this.rpc = rpc;
         this.session = session;
         this.claimant = claimant;
         this.resources = claim.resources();
         this.tokens = List.copyOf(tokens);
-        this.late = new CopyOnWriteArrayList<>(late);
+        this.duplicateCancellations = new CopyOnWriteArrayList<>(duplicateCancellations);
         long holdNanos = claim.holdNanos();
         this.endNanos = holdNanos == 0 ? NEVER : grantedNanos + holdNanos - holdNanos / DRIFT_PARTS;
         this.end = holdNanos == 0 ? null : rpc.after(endNanos - System.nanoTime(), () -> lose(Loss.HOLD_EXPIRED));
@@ -230,7 +232,7 @@ public final class Grant implements AutoCloseable {
                 releaseHeld(resources);
             }
             if (isFirst) {
-                late.forEach(ClaimCancellation::begin);
+                duplicateCancellations.forEach(ClaimCancellation::begin);
             }
             boolean isLost = state.get() == State.LOST_AND_RELEASED;
             CompletableFuture<Boolean> done = isLost
@@ -243,8 +245,8 @@ public final class Grant implements AutoCloseable {
         ReleaseRequest request = releaseOf(resources);
         Answer<Boolean> released = ask(request);
         released.directly((answer, failure) -> {
-            insist(request, failure);
-            late.forEach(ClaimCancellation::begin);
+            retryReleaseIfNeeded(request, failure);
+            duplicateCancellations.forEach(ClaimCancellation::begin);
         });
         return released;
     }
@@ -252,7 +254,7 @@ public final class Grant implements AutoCloseable {
     /// Releases these resources if they are still held.
     private void releaseHeld(List<Resource> some) {
         ReleaseRequest request = releaseOf(some).toBuilder().setRetry(true).build();
-        ask(request).directly((answer, failure) -> insist(request, failure));
+        ask(request).directly((answer, failure) -> retryReleaseIfNeeded(request, failure));
     }
 
     private ReleaseRequest releaseOf(List<Resource> some) {
@@ -272,7 +274,7 @@ public final class Grant implements AutoCloseable {
                 answer -> true);
     }
 
-    private void insist(ReleaseRequest request, @Nullable AlthingException failure) {
+    private void retryReleaseIfNeeded(ReleaseRequest request, @Nullable AlthingException failure) {
         if (failure instanceof SessionLostException) {
             session.lose();
         } else if (failure instanceof NotHeldException && request.getResourcesCount() > 1 && !request.getRetry()) {
@@ -281,7 +283,7 @@ public final class Grant implements AutoCloseable {
             releaseHeld(request.getResourcesList());
         } else if (failure != null && !(failure instanceof NotHeldException) && !session.isOver() && !rpc.isClosed()) {
             ReleaseRequest again = request.toBuilder().setRetry(true).build();
-            rpc.after(PAUSE_NANOS, () -> ask(again).directly((answer, next) -> insist(again, next)));
+            rpc.after(PAUSE_NANOS, () -> ask(again).directly((answer, next) -> retryReleaseIfNeeded(again, next)));
         }
     }
 
@@ -305,7 +307,7 @@ public final class Grant implements AutoCloseable {
     public void releasedInCommit() {
         if (state.compareAndSet(State.HELD, State.RELEASED)) {
             settle();
-            late.forEach(ClaimCancellation::begin);
+            duplicateCancellations.forEach(ClaimCancellation::begin);
         }
     }
 
@@ -331,7 +333,7 @@ public final class Grant implements AutoCloseable {
                         LocksGrpc.getAcquireMethod(),
                         request,
                         unsure -> {
-                            late.add(claimCancellation);
+                            duplicateCancellations.add(claimCancellation);
                             return unsure;
                         },
                         RetryMode.DEDUPLICATED,
@@ -346,7 +348,13 @@ public final class Grant implements AutoCloseable {
                     settle();
                     return ask(releaseOf(resources))
                             .map(released -> new Grant(
-                                            rpc, session, shared, claimant, answer.getTokensList(), askedNanos, late)
+                                            rpc,
+                                            session,
+                                            shared,
+                                            claimant,
+                                            answer.getTokensList(),
+                                            askedNanos,
+                                            duplicateCancellations)
                                     .continuing(requests));
                 });
     }

@@ -111,16 +111,16 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
 
     private void reserved(WorkerResponse answer) {
         endMillis = Math.max(endMillis, answer.getReservedMillis());
-        again();
+        scheduleRenewal();
     }
 
-    private void again() {
+    private void scheduleRenewal() {
         if (!isOver && !session.isOver() && !rpc.isClosed()) {
-            next = rpc.after(times.ahead.toNanos() / PARTS, this::goOn);
+            next = rpc.after(times.ahead.toNanos() / PARTS, this::renewReservation);
         }
     }
 
-    private void goOn() {
+    private void renewReservation() {
         if (isOver || session.isOver() || rpc.isClosed()) {
             return;
         }
@@ -130,7 +130,7 @@ public final class LeasedWorkerNumber implements WorkerNumber, AutoCloseable {
             } else if (failure instanceof SessionLostException || failure instanceof NotHeldException) {
                 isOver = true;
             } else {
-                again();
+                scheduleRenewal();
             }
         });
     }

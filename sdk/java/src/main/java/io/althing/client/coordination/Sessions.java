@@ -60,7 +60,7 @@ public final class Sessions {
         lock.lock();
         try {
             Answer<Session> held = own;
-            if (held == null || isUseless(held)) {
+            if (held == null || isFailedOrEnded(held)) {
                 held = open(options);
                 own = held;
             }
@@ -79,7 +79,7 @@ public final class Sessions {
         } finally {
             lock.unlock();
         }
-        return held == null || isUseless(held) ? Optional.empty() : held.now();
+        return held == null || isFailedOrEnded(held) ? Optional.empty() : held.now();
     }
 
     List<Grant> grants() {
@@ -87,7 +87,7 @@ public final class Sessions {
     }
 
     /// Whether the session could not be opened or has ended.
-    private static boolean isUseless(Answer<Session> held) {
+    private static boolean isFailedOrEnded(Answer<Session> held) {
         return held.isDone() && held.now().map(Session::isOver).orElse(true);
     }
 

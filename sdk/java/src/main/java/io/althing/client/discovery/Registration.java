@@ -160,7 +160,7 @@ public final class Registration implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        LOG.log(System.Logger.Level.WARNING, "the registration of " + this + " was lost and is repeated");
+        LOG.log(System.Logger.Level.WARNING, "the registration of " + this + " was lost; registering it again");
         begin();
     }
 

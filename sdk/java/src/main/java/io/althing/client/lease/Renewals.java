@@ -203,13 +203,13 @@ final class Renewals {
             }
             if (kept != null && answer.getTTL() > 0) {
                 kept.lease.renewed(sentNanos, answer.getTTL());
-                tellOfTaken(kept.lease, answer);
+                notifyForcedReleases(kept.lease, answer);
             } else if (kept != null) {
                 kept.lease.lost(Lease.Loss.ENDED);
             }
         }
 
-        private static void tellOfTaken(Lease lease, LeaseKeepAliveResponse answer) {
+        private static void notifyForcedReleases(Lease lease, LeaseKeepAliveResponse answer) {
             List<Long> revisions = answer.getUnknownFields()
                     .getField(SessionNews.TAKEN_REVISION_FIELD_NUMBER)
                     .getVarintList();

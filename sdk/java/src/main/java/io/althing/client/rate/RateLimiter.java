@@ -227,7 +227,7 @@ public final class RateLimiter implements AutoCloseable {
 
     private void granted(PermitSource.Taken taken, long requested, long sentNanos) {
         List<PendingAcquire> served = new ArrayList<>();
-        List<PendingAcquire> late = new ArrayList<>();
+        List<PendingAcquire> timedOut = new ArrayList<>();
         lock.lock();
         try {
             isAsking = false;
@@ -241,14 +241,14 @@ public final class RateLimiter implements AutoCloseable {
                 noneBeforeNanos = sentNanos + taken.waitNanos();
             }
             serve(served);
-            dropLate(late);
+            dropTimedOut(timedOut);
             serve(served);
-            rest(taken.waitNanos());
+            scheduleNextRequest(taken.waitNanos());
         } finally {
             lock.unlock();
         }
         complete(served, true);
-        complete(late, false);
+        complete(timedOut, false);
     }
 
     /// Serves callers in order. A caller that needs fewer permits does not overtake one that needs
@@ -270,12 +270,12 @@ public final class RateLimiter implements AutoCloseable {
     }
 
     /// Ends the wait of callers whose timeout comes before the next permit.
-    private void dropLate(List<PendingAcquire> late) {
+    private void dropTimedOut(List<PendingAcquire> timedOut) {
         waiting.removeIf(each -> {
             boolean isLate = each.isTooLate(noneBeforeNanos + rate.nanosFor(each.missing() - 1));
             if (isLate) {
                 permitBuffer.addBack(each.has, each.hasSinceNanos);
-                late.add(each);
+                timedOut.add(each);
             }
             return isLate;
         });
@@ -283,7 +283,7 @@ public final class RateLimiter implements AutoCloseable {
 
     /// Schedules the next request for the callers that still wait. Random jitter spreads out the
     /// requests of different clients.
-    private void rest(long waitNanos) {
+    private void scheduleNextRequest(long waitNanos) {
         if (waiting.isEmpty()) {
             return;
         }

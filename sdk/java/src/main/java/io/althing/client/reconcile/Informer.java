@@ -267,10 +267,10 @@ public final class Informer<T> implements AutoCloseable {
         });
         revision = Math.max(revision, reached);
         notifyAll();
-        calls.forEach(this::tell);
+        calls.forEach(this::notifyListeners);
     }
 
-    private void tell(Consumer<Listener<T>> call) {
+    private void notifyListeners(Consumer<Listener<T>> call) {
         for (Listener<T> listener : listeners) {
             try {
                 call.accept(listener);
@@ -287,7 +287,7 @@ public final class Informer<T> implements AutoCloseable {
                 watcher.close();
             }
             notifyAll();
-            tell(listener -> listener.onEnd(cause));
+            notifyListeners(listener -> listener.onEnd(cause));
         }
     }
 

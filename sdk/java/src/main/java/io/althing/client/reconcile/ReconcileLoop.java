@@ -151,7 +151,10 @@ public final class ReconcileLoop implements AutoCloseable {
     private void stop(@Nullable Throwable failure) {
         queue.close();
         if (failure != null && !(failure instanceof ClientClosedException)) {
-            LOG.log(System.Logger.Level.ERROR, "a reconcile loop has ended with one of its informers", failure);
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "a reconcile loop has stopped, because one of its informers failed",
+                    failure);
         }
     }
 

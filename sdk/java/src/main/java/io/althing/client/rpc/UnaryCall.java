@@ -72,13 +72,13 @@ final class UnaryCall<Q, A, T> {
         TokenCache tokenCache = rpc.tokens();
         String token = tokenCache == null ? "" : tokenCache.now();
         if (token == null && tokenCache != null) {
-            tokenCache.renew(null, (fetched, failure) -> go(fetched, failure));
+            tokenCache.renew(null, (fetched, failure) -> sendToNextMember(fetched, failure));
         } else {
-            go(token, null);
+            sendToNextMember(token, null);
         }
     }
 
-    private void go(@Nullable String token, @Nullable Throwable failure) {
+    private void sendToNextMember(@Nullable String token, @Nullable Throwable failure) {
         if (token == null) {
             fail(afterEarlierAttempts(
                     failure instanceof AlthingException
@@ -236,7 +236,7 @@ final class UnaryCall<Q, A, T> {
             } else if (StatusErrors.isTokenRefused(status) && renewals < RENEWALS_MAX && rpc.tokens() != null) {
                 renewals++;
                 tried.clear();
-                rpc.tokens().renew(token, (fetched, failure) -> go(fetched, failure));
+                rpc.tokens().renew(token, (fetched, failure) -> sendToNextMember(fetched, failure));
             } else if (StatusErrors.isTryLater(status)) {
                 memberChannel.answered();
                 backOff(status);

@@ -193,7 +193,7 @@ public final class Participant implements AutoCloseable {
         @Override
         public void refused(AlthingException why) {
             setConnected(false);
-            LOG.log(System.Logger.Level.WARNING, "cannot take part as '" + name + "' now: trying again", why);
+            LOG.log(System.Logger.Level.WARNING, "the cluster rejected participant '" + name + "'; retrying", why);
         }
 
         private void setConnected(boolean value) {

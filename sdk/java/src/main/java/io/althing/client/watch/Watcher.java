@@ -123,7 +123,7 @@ public final class Watcher implements AutoCloseable {
 
     /// Handles the responses of one stream to one member.
     private final class Connection extends ClientCall.Listener<WatchResponse> {
-        private final ScheduledTask impatience = rpc.after(CREATE_NANOS, this::giveUp);
+        private final ScheduledTask createTimeout = rpc.after(CREATE_NANOS, this::giveUp);
 
         /// Set if the member refused the token, which it reports in a message.
         private @Nullable Status tokenRefusal;
@@ -178,7 +178,7 @@ public final class Watcher implements AutoCloseable {
         }
 
         private void created(WatchResponse message, OpenStream<WatchRequest> open) {
-            impatience.cancel();
+            createTimeout.cancel();
             failuresInRow = 0;
             rpc.answered(open);
             if (nextRevision == 0) {
@@ -204,7 +204,7 @@ public final class Watcher implements AutoCloseable {
         }
 
         private void cancelled(WatchResponse message, OpenStream<WatchRequest> open) {
-            impatience.cancel();
+            createTimeout.cancel();
             String reason = message.getCancelReason();
             tokenRefusal = Rpc.tokenRefusal(reason);
             if (tokenRefusal != null) {
@@ -230,7 +230,7 @@ public final class Watcher implements AutoCloseable {
 
         @Override
         public void onClose(Status closed, Metadata trailers) {
-            impatience.cancel();
+            createTimeout.cancel();
             if (isClosed) {
                 return;
             }

@@ -99,7 +99,11 @@ public final class MessageSender implements AutoCloseable {
         try {
             open.commit();
         } catch (AlthingException e) {
-            LOG.log(System.Logger.Level.INFO, "message '" + message.id() + "' is sent when the cluster asks for it", e);
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "cannot report the commit of message '" + message.id()
+                            + "'; it will be delivered after the cluster checks it",
+                    e);
         }
         return result;
     }
@@ -127,7 +131,11 @@ public final class MessageSender implements AutoCloseable {
         try {
             isCommitted(barrier, open);
         } catch (SQLException e) {
-            LOG.log(System.Logger.Level.INFO, "the cluster will ask for message '" + open.id() + "'", e);
+            LOG.log(
+                    System.Logger.Level.INFO,
+                    "cannot read the outcome of message '" + open.id()
+                            + "'; the cluster will check it after its timeout",
+                    e);
         }
     }
 

@@ -98,7 +98,7 @@ public final class OutboxRelay implements AutoCloseable {
                 return;
             } catch (SQLException | RuntimeException e) {
                 if (failuresInRow++ == 0) {
-                    LOG.log(System.Logger.Level.WARNING, "the outbox is not emptied now: trying again", e);
+                    LOG.log(System.Logger.Level.WARNING, "cannot forward the messages in the outbox; retrying", e);
                 }
             }
             if (!isProgress) {
