@@ -14,6 +14,7 @@ import io.althing.platform.authentication.PasswordHasher;
 import io.althing.platform.authentication.TokenProvider;
 import io.althing.platform.controller.MemberControllers;
 import io.althing.platform.grpc.CatchUpInterceptor;
+import io.althing.platform.grpc.ErrorInterceptor;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.grpc.LeaderLossMonitor;
 import io.althing.platform.grpc.LeaderRequiredInterceptor;
@@ -298,6 +299,7 @@ public final class ProtocolContext implements AutoCloseable {
         return services.stream()
                 .map(service -> ServerInterceptors.intercept(
                         service,
+                        new ErrorInterceptor(),
                         new WriteSourceInterceptor(),
                         access,
                         activity,

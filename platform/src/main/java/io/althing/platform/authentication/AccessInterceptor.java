@@ -1,6 +1,7 @@
 package io.althing.platform.authentication;
 
 import io.althing.node.Member;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.DeferredCall;
 import io.althing.platform.grpc.EndableCall;
 import io.althing.platform.grpc.GrpcErrors;
@@ -49,7 +50,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             if (failure == null) {
                 deferred.start();
             } else {
-                deferred.refuse(GrpcErrors.of(failure).getStatus());
+                deferred.refuse(GrpcErrors.status(RequestErrors.of(failure)));
             }
         };
         if (member.status().leaderId() == 0) {
@@ -70,7 +71,8 @@ public final class AccessInterceptor implements ServerInterceptor {
                     revocations.guard(
                             caller,
                             (_, _) -> check(access, caller),
-                            failure -> endable.close(GrpcErrors.revoked(failure).getStatus(), new Metadata())));
+                            failure ->
+                                    endable.close(GrpcErrors.status(RequestErrors.revoked(failure)), new Metadata())));
         };
     }
 

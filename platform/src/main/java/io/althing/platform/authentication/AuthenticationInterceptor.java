@@ -1,6 +1,8 @@
 package io.althing.platform.authentication;
 
 import io.althing.node.Member;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.GrpcMethodPolicy;
 import io.althing.platform.permission.RouteAccess;
@@ -20,7 +22,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -40,7 +41,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     private static final Context.Key<Identity> IDENTITY = Context.keyWithDefault("althing-caller", Identity.ANONYMOUS);
 
     /// @param tokenError the error if the token is not valid
-    private record Identity(Caller caller, @Nullable StatusRuntimeException tokenError) {
+    private record Identity(Caller caller, @Nullable RequestException tokenError) {
         static final Identity ANONYMOUS = new Identity(Caller.ANONYMOUS, null);
     }
 
@@ -81,7 +82,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     }
 
     /// Returns the error of an invalid token, for methods that report it within their stream.
-    public static @Nullable StatusRuntimeException tokenError() {
+    public static @Nullable RequestException tokenError() {
         return IDENTITY.get().tokenError;
     }
 
@@ -102,7 +103,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         }
         Identity identity = identify(headers, call.getAttributes().get(CERTIFICATE_USER));
         if (identity.tokenError != null && !policy.reportsTokenError(method)) {
-            call.close(identity.tokenError.getStatus(), new Metadata());
+            call.close(GrpcErrors.status(identity.tokenError), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         try {
@@ -111,8 +112,8 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                 meter.markRenewal();
             }
             meter.admit(identity.caller);
-        } catch (StatusRuntimeException e) {
-            call.close(e.getStatus(), new Metadata());
+        } catch (RequestException e) {
+            call.close(GrpcErrors.status(e), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         return start(
@@ -128,7 +129,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
             @Override
             public void close(Status status, Metadata trailers) {
                 boolean isDenied = status.getCode() == Status.Code.PERMISSION_DENIED;
-                super.close(isDenied ? GrpcErrors.of(Failure.UNAUTHENTICATED).getStatus() : status, trailers);
+                super.close(isDenied ? GrpcErrors.status(RequestErrors.of(Failure.UNAUTHENTICATED)) : status, trailers);
             }
         };
     }
@@ -160,7 +161,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         try {
             return new Identity(
                     authentication.caller(token(headers), Objects.requireNonNullElse(certificateUser, "")), null);
-        } catch (StatusRuntimeException e) {
+        } catch (RequestException e) {
             return new Identity(Caller.ANONYMOUS, e);
         }
     }

@@ -3,15 +3,15 @@ package io.althing.platform.authentication;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.CommandResult.Failure;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -63,17 +63,15 @@ public final class ClientAuthentication {
 
     /// Returns the caller if a route admits it now, and charges the request to it.
     ///
-    /// @throws StatusRuntimeException `UNAUTHENTICATED` without a user, `RESOURCE_EXHAUSTED` above one of
+    /// @throws RequestException `UNAUTHENTICATED` without a user, `RESOURCE_EXHAUSTED` above one of
     ///     its limits, else `PERMISSION_DENIED`
     public Caller require(RouteAccess access, Caller caller, ClientMeter meter) {
         meter.admit(caller);
         Failure failure = access.check(member.store().auth(), caller);
         if (failure == Failure.UNAUTHENTICATED) {
-            throw Status.UNAUTHENTICATED
-                    .withDescription("authentication is on: log in, or " + howToAdmit())
-                    .asRuntimeException();
+            throw new RequestException(ErrorKind.UNAUTHENTICATED, "authentication is on: log in, or " + howToAdmit());
         }
-        GrpcErrors.throwIfFailed(failure);
+        RequestErrors.throwIfFailed(failure);
         return caller;
     }
 
@@ -87,7 +85,7 @@ public final class ClientAuthentication {
     ///
     /// @param token as a login over etcd's API returned it; null for none
     /// @param certificateUser empty for none
-    /// @throws StatusRuntimeException if the token is not valid (any more)
+    /// @throws RequestException if the token is not valid (any more)
     public Caller caller(@Nullable String token, String certificateUser) {
         AuthState authState = member.store().auth();
         if (!authState.isEnabled()) {
@@ -98,7 +96,7 @@ public final class ClientAuthentication {
         }
         return switch (tokenProvider.verify(authState, token)) {
             case TokenProvider.Verification.Valid(String user) -> Caller.of(user);
-            case TokenProvider.Verification.Invalid(StatusRuntimeException error) -> throw error;
+            case TokenProvider.Verification.Invalid(RequestException error) -> throw error;
         };
     }
 

@@ -1,6 +1,6 @@
 package io.althing.platform.authentication;
 
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
 import java.nio.ByteBuffer;
@@ -54,7 +54,7 @@ public final class HmacTokenProvider implements TokenProvider {
     @Override
     public Verification verify(AuthState authState, String token) {
         String user = userOf(authState, token);
-        return user == null ? new Verification.Invalid(GrpcErrors.invalidToken()) : new Verification.Valid(user);
+        return user == null ? new Verification.Invalid(RequestErrors.invalidToken()) : new Verification.Valid(user);
     }
 
     private @Nullable String userOf(AuthState authState, String token) {

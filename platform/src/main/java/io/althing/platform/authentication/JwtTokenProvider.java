@@ -4,7 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +53,7 @@ public final class JwtTokenProvider implements TokenProvider {
     @Override
     public String issue(AuthState authState, User user) {
         if (options.signing() == null) {
-            throw GrpcErrors.tokenSigningDisabled();
+            throw RequestErrors.tokenSigningDisabled();
         }
         JsonObject claims = new JsonObject();
         claims.addProperty("exp", clock.instant().plus(options.life()).getEpochSecond());
@@ -73,10 +73,10 @@ public final class JwtTokenProvider implements TokenProvider {
         JsonObject claims = claims(token);
         String user = claims == null ? null : text(claims, "username");
         if (claims == null || user == null || !isNow(claims) || !isNumber(claims, "revision")) {
-            return new Verification.Invalid(GrpcErrors.invalidToken());
+            return new Verification.Invalid(RequestErrors.invalidToken());
         }
         return claims.get("revision").getAsLong() < authState.revision()
-                ? new Verification.Invalid(GrpcErrors.authRevisionIsOld())
+                ? new Verification.Invalid(RequestErrors.authRevisionIsOld())
                 : new Verification.Valid(user);
     }
 

@@ -6,12 +6,11 @@ import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
-import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.HttpStatus;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
@@ -55,8 +54,8 @@ public final class TokenCallers {
             found.thenAccept(caller -> handler.accept(exchange, caller)).whenComplete((_, failure) -> {
                 request.release();
                 if (failure != null) {
-                    Status status = GrpcErrors.of(failure).getStatus();
-                    exchange.respond(HttpStatus.of(status.getCode()), status.getDescription() + "\n");
+                    RequestException error = RequestErrors.of(failure);
+                    exchange.respond(error.kind().httpStatus(), error.getMessage() + "\n");
                 }
             });
         });
@@ -81,7 +80,7 @@ public final class TokenCallers {
     /// Returns the user, or without a token that of the connection's certificate, if the route admits it.
     ///
     /// @param token empty for none
-    /// @return fails with a [StatusRuntimeException]: `UNAUTHENTICATED` if the token is not valid,
+    /// @return fails with a [RequestException]: `UNAUTHENTICATED` if the token is not valid,
     ///     `RESOURCE_EXHAUSTED` after too many wrong passwords, `UNAVAILABLE` without a leader, or as
     ///     [ClientAuthentication#require]
     public CompletableFuture<Caller> find(RouteAccess access, String token, ClientConnection client) {
@@ -95,7 +94,7 @@ public final class TokenCallers {
             try {
                 boolean isNone = token.isEmpty() || separator >= 0;
                 return CompletableFuture.completedFuture(authentication.caller(isNone ? null : token, certificateUser));
-            } catch (StatusRuntimeException e) {
+            } catch (RequestException e) {
                 return CompletableFuture.failedFuture(e);
             }
         }
@@ -107,20 +106,20 @@ public final class TokenCallers {
                     switch (check) {
                         case CORRECT -> result.complete(Caller.of(user));
                         case WRONG ->
-                            result.completeExceptionally(error(Status.UNAUTHENTICATED, "wrong user or password"));
+                            result.completeExceptionally(error(ErrorKind.UNAUTHENTICATED, "wrong user or password"));
                         case THROTTLED ->
                             result.completeExceptionally(
-                                    error(Status.RESOURCE_EXHAUSTED, "too many wrong passwords: try again later"));
+                                    error(ErrorKind.RESOURCE_EXHAUSTED, "too many wrong passwords: try again later"));
                     }
                 }
                 case Outcome.Unavailable<PasswordCheck>(var reason, var _) ->
-                    result.completeExceptionally(GrpcErrors.of(reason));
+                    result.completeExceptionally(RequestErrors.of(reason));
             }
         });
         return result;
     }
 
-    private static StatusRuntimeException error(Status status, String text) {
-        return status.withDescription("althing: " + text).asRuntimeException();
+    private static RequestException error(ErrorKind kind, String text) {
+        return new RequestException(kind, "althing: " + text);
     }
 }

@@ -1,8 +1,8 @@
 package io.althing.platform.authentication;
 
+import io.althing.platform.error.RequestException;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
-import io.grpc.StatusRuntimeException;
 
 /// Issues and verifies tokens, which clients send instead of a password.
 public interface TokenProvider {
@@ -11,10 +11,10 @@ public interface TokenProvider {
         record Valid(String user) implements Verification {}
 
         /// @param error for the client, which then requests another token
-        record Invalid(StatusRuntimeException error) implements Verification {}
+        record Invalid(RequestException error) implements Verification {}
     }
 
-    /// @throws StatusRuntimeException if this member issues no tokens
+    /// @throws RequestException if this member issues no tokens
     String issue(AuthState authState, User user);
 
     Verification verify(AuthState authState, String token);

@@ -2,7 +2,7 @@ package io.althing.platform.controller;
 
 import io.althing.node.environment.Cancellable;
 import io.althing.platform.controller.ControllerSpec.Placement;
-import io.grpc.StatusRuntimeException;
+import io.althing.platform.error.RequestException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -156,9 +156,7 @@ final class ControlLoop {
         counts.failures.increment();
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (!(cause instanceof StatusRuntimeException
-                || cause instanceof IOException
-                || cause instanceof TimeoutException)) {
+        if (!(cause instanceof RequestException || cause instanceof IOException || cause instanceof TimeoutException)) {
             environment.onDefect().accept(spec.name(), cause);
         } else if (failures >= SILENT_FAILURES && Integer.bitCount(failures) == 1) {
             LOG.log(

@@ -4,7 +4,7 @@ import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.environment.Cancellable;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.OwnState;
@@ -100,7 +100,7 @@ public final class ControllerContext implements Executor {
         request.accept(outcome -> execute(() -> {
             switch (outcome) {
                 case Outcome.Answered<T>(var value) -> result.complete(value);
-                case Outcome.Unavailable<T> unavailable -> result.completeExceptionally(GrpcErrors.of(unavailable));
+                case Outcome.Unavailable<T> unavailable -> result.completeExceptionally(RequestErrors.of(unavailable));
             }
         }));
         return result;

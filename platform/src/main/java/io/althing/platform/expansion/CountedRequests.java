@@ -2,6 +2,8 @@ package io.althing.platform.expansion;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
+import io.althing.platform.error.RequestException;
+import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -177,6 +179,8 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
                 }
             } catch (IOException e) {
                 refuse(Status.INTERNAL.withDescription("Invalid protobuf byte sequence"));
+            } catch (RequestException e) {
+                refuse(GrpcErrors.status(e));
             } catch (StatusRuntimeException e) {
                 refuse(e.getStatus());
             }

@@ -5,9 +5,9 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
@@ -16,7 +16,7 @@ import java.util.zip.GZIPInputStream;
 /// they are decompressed, and two bytes for an object when they are parsed. Use one instance for all
 /// parts of a request, on one thread at a time.
 ///
-/// Beyond a limit, the methods throw a [StatusRuntimeException] with the code `INVALID_ARGUMENT`.
+/// Beyond a limit, the methods throw a [RequestException] with the code `INVALID_ARGUMENT`.
 public final class Expansion {
     @Limit(of = "decompressed parts of one request together", unit = Limit.Unit.BYTES)
     public static final int INFLATED_BYTES_MAX = 4 << 20;
@@ -132,9 +132,8 @@ public final class Expansion {
         }
     }
 
-    private static StatusRuntimeException refusal(String what) {
-        return Status.INVALID_ARGUMENT
-                .withDescription("althing: the request " + what + ": send several smaller ones")
-                .asRuntimeException();
+    private static RequestException refusal(String what) {
+        return new RequestException(
+                ErrorKind.INVALID_ARGUMENT, "althing: the request " + what + ": send several smaller ones");
     }
 }

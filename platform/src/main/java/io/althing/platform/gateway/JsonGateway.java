@@ -9,9 +9,11 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.CountedRequests;
 import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.HttpStatus;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.usage.UsageInterceptor;
@@ -24,7 +26,6 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
@@ -144,7 +145,9 @@ public final class JsonGateway implements AutoCloseable {
                 .filter(route -> route.isStrict() && root(route.path()).equals(root(path)))
                 .map(JsonRoute::path)
                 .toList();
-        return served.isEmpty() ? Optional.empty() : Optional.of(error(KnownNames.path(path, served)));
+        return served.isEmpty()
+                ? Optional.empty()
+                : Optional.of(error(GrpcErrors.status(KnownNames.path(path, served))));
     }
 
     private static String root(String path) {
@@ -171,7 +174,7 @@ public final class JsonGateway implements AutoCloseable {
             throw new IllegalArgumentException("the gateway does not serve " + path);
         }
         if (route.isStrict() && !parameter.isEmpty()) {
-            return refuse(sink, KnownNames.parameter(route.request(), parameter).getStatus());
+            return refuse(sink, GrpcErrors.status(KnownNames.parameter(route.request(), parameter)));
         }
         List<byte[]> requests;
         try {
@@ -181,8 +184,8 @@ public final class JsonGateway implements AutoCloseable {
                     sink,
                     Status.INVALID_ARGUMENT.withDescription(
                             "the body is not a " + route.request().getName() + " in JSON: " + reason(e)));
-        } catch (StatusRuntimeException e) {
-            return refuse(sink, e.getStatus());
+        } catch (RequestException e) {
+            return refuse(sink, GrpcErrors.status(e));
         }
         Metadata headers = new Metadata();
         if (authorization != null) {
@@ -194,8 +197,12 @@ public final class JsonGateway implements AutoCloseable {
         return call;
     }
 
+    private static int httpStatus(Status status) {
+        return status.isOk() ? 200 : ErrorKind.valueOf(status.getCode().name()).httpStatus();
+    }
+
     private static Exchange refuse(Sink sink, Status status) {
-        sink.answer(HttpStatus.of(status.getCode()), error(status), NO_ACTION);
+        sink.answer(httpStatus(status), error(status), NO_ACTION);
         return new CompletedExchange();
     }
 
@@ -301,11 +308,11 @@ public final class JsonGateway implements AutoCloseable {
                 reservation.reserve((long) MEMORY_FACTOR * message.length);
                 String json = json(message);
                 reservation.resize(json.length());
-                sink.answer(HttpStatus.of(Status.Code.OK), json, reservation::close);
+                sink.answer(200, json, reservation::close);
             } catch (MemoryBudget.Refused e) {
                 reservation.close();
-                Status status = ResponseBudget.error(e).getStatus();
-                sink.answer(HttpStatus.of(status.getCode()), error(status), NO_ACTION);
+                Status status = GrpcErrors.status(ResponseBudget.error(e));
+                sink.answer(httpStatus(status), error(status), NO_ACTION);
             }
         }
 
@@ -324,9 +331,9 @@ public final class JsonGateway implements AutoCloseable {
         public synchronized void onClose(Status status, Metadata trailers) {
             if (!hasResponse) {
                 if (status.isOk()) {
-                    sink.answer(HttpStatus.of(Status.Code.OK), "", NO_ACTION);
+                    sink.answer(200, "", NO_ACTION);
                 } else {
-                    sink.answer(HttpStatus.of(status.getCode()), error(withLoginHint(status)), NO_ACTION);
+                    sink.answer(httpStatus(status), error(withLoginHint(status)), NO_ACTION);
                 }
             } else if (route.isStream()) {
                 if (!status.isOk()) {
@@ -339,7 +346,7 @@ public final class JsonGateway implements AutoCloseable {
         /// The text still begins with etcd's, which clients look for.
         private Status withLoginHint(Status status) {
             String text = String.valueOf(status.getDescription());
-            boolean needsLogin = text.equals(GrpcErrors.USER_EMPTY) || text.equals(GrpcErrors.INVALID_TOKEN);
+            boolean needsLogin = text.equals(RequestErrors.USER_EMPTY) || text.equals(RequestErrors.INVALID_TOKEN);
             return route.isStrict() && needsLogin ? status.withDescription(text + LOGIN_HINT) : status;
         }
 

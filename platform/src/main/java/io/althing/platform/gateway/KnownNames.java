@@ -8,9 +8,9 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.settings.Spelling;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -22,7 +22,7 @@ final class KnownNames {
 
     private KnownNames() {}
 
-    /// @throws StatusRuntimeException if the JSON has a name that the message does not have
+    /// @throws RequestException if the JSON has a name that the message does not have
     static void check(Descriptor message, JsonElement json) {
         checkObject(message, json, "");
     }
@@ -57,9 +57,8 @@ final class KnownNames {
         } else if (field.getJavaType() == FieldDescriptor.JavaType.BYTE_STRING
                 && !value.isJsonNull()
                 && !isBase64(value)) {
-            throw Status.INVALID_ARGUMENT
-                    .withDescription("the field " + path + " holds bytes: send them as a string in Base64")
-                    .asRuntimeException();
+            throw new RequestException(
+                    ErrorKind.INVALID_ARGUMENT, "the field " + path + " holds bytes: send them as a string in Base64");
         }
     }
 
@@ -77,11 +76,13 @@ final class KnownNames {
     }
 
     /// Returns the error for a path that is not served.
-    static Status path(String given, List<String> served) {
+    static RequestException path(String given, List<String> served) {
         String folder = given.substring(0, given.lastIndexOf('/') + 1);
         var beside = served.stream().filter(each -> each.startsWith(folder)).toList();
-        return Status.NOT_FOUND.withDescription("there is no call " + cut(given) + hint(given, served) + " Possible: "
-                + String.join(", ", beside.isEmpty() ? served : beside));
+        return new RequestException(
+                ErrorKind.NOT_FOUND,
+                "there is no call " + cut(given) + hint(given, served) + " Possible: "
+                        + String.join(", ", beside.isEmpty() ? served : beside));
     }
 
     private static void checkEnum(EnumDescriptor type, String given, String path) {
@@ -93,7 +94,7 @@ final class KnownNames {
     }
 
     /// Returns the error for a query parameter: all arguments are in the body.
-    static StatusRuntimeException parameter(Descriptor message, String name) {
+    static RequestException parameter(Descriptor message, String name) {
         return refusal(
                 "the query parameter " + cut(name) + " is not read: send a field in the JSON body",
                 name,
@@ -104,11 +105,9 @@ final class KnownNames {
         return message.getFields().stream().map(FieldDescriptor::getName).toList();
     }
 
-    private static StatusRuntimeException refusal(String problem, String given, List<String> known) {
+    private static RequestException refusal(String problem, String given, List<String> known) {
         String all = known.isEmpty() ? " This request has no fields." : " Possible: " + String.join(", ", known);
-        return Status.INVALID_ARGUMENT
-                .withDescription(problem + hint(given, known) + all)
-                .asRuntimeException();
+        return new RequestException(ErrorKind.INVALID_ARGUMENT, problem + hint(given, known) + all);
     }
 
     private static String hint(String given, List<String> known) {

@@ -4,9 +4,9 @@ import com.google.gson.JsonParseException;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.Expansion;
 import io.althing.store.data.Limit;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.HashSet;
@@ -40,8 +40,8 @@ final class StrictJson {
                 reader.setStrictness(Strictness.STRICT);
                 value(reader);
             }
-        } catch (StatusRuntimeException e) {
-            throw new JsonParseException(e.getStatus().getDescription(), e);
+        } catch (RequestException e) {
+            throw new JsonParseException(e.getMessage(), e);
         } catch (IOException | IllegalStateException e) {
             throw new JsonParseException(e.getMessage(), e);
         }

@@ -1,6 +1,7 @@
 package io.althing.platform.gateway;
 
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.command.MemoryBudget;
@@ -172,7 +173,7 @@ public final class WebGateway {
                 sink.answer(body(message, trailers(status, trailers)), reservation::close);
             } catch (MemoryBudget.Refused e) {
                 reservation.close();
-                Status refusal = ResponseBudget.error(e).getStatus();
+                Status refusal = GrpcErrors.status(ResponseBudget.error(e));
                 sink.answer(body(null, trailers(refusal, new Metadata())), () -> {});
             }
         }

@@ -2,6 +2,7 @@ package io.althing.platform.grpc;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.StoreView;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -38,7 +39,7 @@ public final class CatchUpInterceptor implements ServerInterceptor {
         ready.thenRun(() -> member.awaitLinearizable(outcome -> {
             switch (outcome) {
                 case Outcome.Unavailable<StoreView> unavailable ->
-                    deferred.refuse(GrpcErrors.of(unavailable).getStatus());
+                    deferred.refuse(GrpcErrors.status(RequestErrors.of(unavailable)));
                 case Outcome.Answered<StoreView> _ -> deferred.start();
             }
         }));

@@ -1,5 +1,6 @@
 package io.althing.platform.grpc;
 
+import io.althing.platform.error.RequestErrors;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
@@ -41,6 +42,6 @@ public final class LeaderRequiredInterceptor implements ServerInterceptor {
     }
 
     private static Status noLeader() {
-        return GrpcErrors.noLeader().getStatus();
+        return GrpcErrors.status(RequestErrors.noLeader());
     }
 }

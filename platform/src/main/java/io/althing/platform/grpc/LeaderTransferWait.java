@@ -1,6 +1,7 @@
 package io.althing.platform.grpc;
 
 import io.althing.node.Member;
+import io.althing.platform.error.RequestErrors;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ public final class LeaderTransferWait {
         if (member.status().leaderId() == target) {
             next.run();
         } else if (System.nanoTime() - deadlineNanos > 0) {
-            call.onError(GrpcErrors.transferTimedOut());
+            call.onError(RequestErrors.transferTimedOut());
         } else {
             timers.schedule(
                     () -> await(member, timers, target, deadlineNanos, call, next), POLL_MILLIS, TimeUnit.MILLISECONDS);

@@ -1,6 +1,7 @@
 package io.althing.platform.grpc;
 
 import io.althing.node.Member;
+import io.althing.platform.error.RequestErrors;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -34,7 +35,7 @@ public final class LearnerInterceptor implements ServerInterceptor {
     }
 
     private static Status refusal() {
-        return GrpcErrors.notForLearners().getStatus();
+        return GrpcErrors.status(RequestErrors.notForLearners());
     }
 
     private final class LocalReadsOnly<Q> extends SimpleForwardingServerCallListener<Q> {

@@ -1,11 +1,12 @@
 package io.althing.platform.grpc;
 
 import io.althing.node.Member;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.Command;
 import io.althing.store.data.Limit;
-import io.grpc.StatusRuntimeException;
 
 /// Rules for the leases of all protocols: their TTL and their number.
 public final class LeaseRules {
@@ -21,13 +22,13 @@ public final class LeaseRules {
     /// Returns the command that grants a lease. It lasts at least 1.5 election timeouts, or every
     /// change of leader would end it.
     ///
-    /// @throws StatusRuntimeException if the TTL is too long or there are too many leases
+    /// @throws RequestException if the TTL is too long or there are too many leases
     public static Command.GrantLease grant(Member member, Caller caller, long id, long ttlSeconds) {
         if (ttlSeconds > TTL_SECONDS_MAX) {
-            throw GrpcErrors.leaseTtlTooLarge();
+            throw RequestErrors.leaseTtlTooLarge();
         }
         if (isFull(member, caller)) {
-            throw GrpcErrors.tooManyLeases();
+            throw RequestErrors.tooManyLeases();
         }
         long ttlSecondsMin = Math.ceilDiv(member.status().electionTimeoutMillis() * 3 / 2, 1000L);
         return Command.GrantLease.ofSeconds(id, Math.max(ttlSeconds, ttlSecondsMin));

@@ -2,13 +2,14 @@ package io.althing.platform.grpc;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.state.Refusal;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.ModuleRejection;
 import io.althing.store.command.ModuleResponse;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -16,15 +17,15 @@ import java.util.function.Function;
 public final class ModuleRequests {
     private ModuleRequests() {}
 
-    /// Returns the result of a request. It fails with a [StatusRuntimeException].
+    /// Returns the result of a request. It fails with a [RequestException].
     ///
-    /// @param result makes it from the module's response, or throws a [StatusRuntimeException]; see
+    /// @param result makes it from the module's response, or throws a [RequestException]; see
     ///     [#unexpected] for responses that are not the module's own
     public static <T> CompletableFuture<T> send(Member member, Command command, Function<ModuleResponse, T> result) {
         return sendForResult(member, command, applied -> result.apply(applied.response()));
     }
 
-    /// Returns the response of a state machine. It fails with a [StatusRuntimeException], also for a
+    /// Returns the response of a state machine. It fails with a [RequestException], also for a
     /// [Refusal].
     public static CompletableFuture<ModuleResponse> send(Member member, Command command) {
         return send(member, command, ModuleRequests::accepted);
@@ -39,7 +40,7 @@ public final class ModuleRequests {
                 future.complete(result.apply(resultOf(outcome)));
             } catch (RuntimeException e) {
                 // This is the thread that applies the log, where an exception would stop the member.
-                future.completeExceptionally(GrpcErrors.of(e));
+                future.completeExceptionally(RequestErrors.of(e));
             }
         });
         return future;
@@ -47,10 +48,10 @@ public final class ModuleRequests {
 
     /// Returns a response, such as one from the result of a batch.
     ///
-    /// @throws StatusRuntimeException if it is a [Refusal], or a rejection by the store
+    /// @throws RequestException if it is a [Refusal], or a rejection by the store
     public static ModuleResponse accepted(ModuleResponse response) {
         return switch (response) {
-            case Refusal refusal -> throw GrpcErrors.of(refusal);
+            case Refusal refusal -> throw RequestErrors.of(refusal);
             case ModuleRejection rejection -> throw unexpected(rejection);
             default -> response;
         };
@@ -60,18 +61,16 @@ public final class ModuleRequests {
         return switch (outcome) {
             case Outcome.Answered<CommandResult>(CommandResult.ModuleResult result) -> result;
             case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
-                throw GrpcErrors.of(failure);
+                throw RequestErrors.of(failure);
             case Outcome.Answered<CommandResult>(var other) ->
-                throw Status.INTERNAL
-                        .withDescription("not a result of a module: " + other)
-                        .asRuntimeException();
-            case Outcome.Unavailable<CommandResult> unavailable -> throw GrpcErrors.of(unavailable);
+                throw new RequestException(ErrorKind.INTERNAL, "not a result of a module: " + other);
+            case Outcome.Unavailable<CommandResult> unavailable -> throw RequestErrors.of(unavailable);
         };
     }
 
     /// The error for a response of the store itself, such as for a module that a member lacks.
-    public static StatusRuntimeException unexpected(ModuleResponse response) {
+    public static RequestException unexpected(ModuleResponse response) {
         String text = response instanceof ModuleRejection(var reason) ? reason : response.toString();
-        return Status.FAILED_PRECONDITION.withDescription(text).asRuntimeException();
+        return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
     }
 }

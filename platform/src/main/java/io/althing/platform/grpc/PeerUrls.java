@@ -1,6 +1,8 @@
 package io.althing.platform.grpc;
 
 import io.althing.node.environment.Peer;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -11,15 +13,15 @@ public final class PeerUrls {
     private PeerUrls() {}
 
     /// @return the URLs in order
-    /// @throws io.grpc.StatusRuntimeException if there is none, or an invalid one
+    /// @throws RequestException if there is none, or an invalid one
     public static List<String> validated(List<String> given) {
         for (String url : given) {
             if (!HOST_AND_PORT.matcher(url).matches() || !isAddress(url)) {
-                throw GrpcErrors.badMemberUrls();
+                throw RequestErrors.badMemberUrls();
             }
         }
         if (given.isEmpty()) {
-            throw GrpcErrors.badMemberUrls();
+            throw RequestErrors.badMemberUrls();
         }
         return given.stream().sorted().toList();
     }

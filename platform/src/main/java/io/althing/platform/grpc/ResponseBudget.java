@@ -1,9 +1,10 @@
 package io.althing.platform.grpc;
 
 import io.althing.node.metrics.NodeMetrics;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.MemoryBudget;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,8 +53,8 @@ public final class ResponseBudget {
     }
 
     /// Returns the error for the client.
-    public static StatusRuntimeException error(MemoryBudget.Refused refusal) {
-        return GrpcErrors.of(refusal.failure());
+    public static RequestException error(MemoryBudget.Refused refusal) {
+        return RequestErrors.of(refusal.failure());
     }
 
     private boolean take(long bytes, long ofShare) {

@@ -2,6 +2,8 @@ package io.althing.platform.grpc;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.state.RefusalException;
 import io.althing.store.StoreView;
 import io.althing.store.command.CommandResult;
@@ -28,9 +30,9 @@ public final class UnaryResponses {
         return outcome -> {
             switch (outcome) {
                 case Outcome.Answered<CommandResult>(CommandResult.Failed failed) ->
-                    call.onError(GrpcErrors.of(failed.failure()));
+                    call.onError(RequestErrors.of(failed.failure()));
                 case Outcome.Answered<CommandResult>(var commandResult) -> next.accept(commandResult);
-                case Outcome.Unavailable<CommandResult> unavailable -> call.onError(GrpcErrors.of(unavailable));
+                case Outcome.Unavailable<CommandResult> unavailable -> call.onError(RequestErrors.of(unavailable));
             }
         };
     }
@@ -45,7 +47,8 @@ public final class UnaryResponses {
         member.awaitLinearizable(outcome -> {
             switch (outcome) {
                 case Outcome.Answered<StoreView>(var store) -> checked(call, () -> next.accept(store));
-                case Outcome.Unavailable<StoreView>(var reason, var isDefinite) -> call.onError(GrpcErrors.of(reason));
+                case Outcome.Unavailable<StoreView>(var reason, var isDefinite) ->
+                    call.onError(RequestErrors.of(reason));
             }
         });
     }
@@ -55,12 +58,15 @@ public final class UnaryResponses {
         call.onCompleted();
     }
 
-    /// Runs a request; a refusal or an exception with a gRPC status ends the call.
+    /// Runs a request; a refusal or a [RequestException] ends the call.
     public static void checked(StreamObserver<?> call, Runnable request) {
         try {
             request.run();
-        } catch (RefusalException | StatusRuntimeException e) {
-            call.onError(GrpcErrors.of(e));
+        } catch (StatusRuntimeException cancelled) {
+            // gRPC throws this when a service writes to a stream that its client has cancelled.
+            call.onError(cancelled);
+        } catch (RefusalException | RequestException e) {
+            call.onError(RequestErrors.of(e));
         }
     }
 
@@ -69,15 +75,15 @@ public final class UnaryResponses {
         CompletableFuture<T> result;
         try {
             result = request.get();
-        } catch (IllegalArgumentException | RefusalException | StatusRuntimeException e) {
-            call.onError(GrpcErrors.of(e));
+        } catch (IllegalArgumentException | RefusalException | RequestException e) {
+            call.onError(RequestErrors.of(e));
             return;
         }
         result.whenComplete((response, failure) -> {
             if (failure == null) {
                 complete(call, response);
             } else {
-                call.onError(GrpcErrors.of(failure));
+                call.onError(RequestErrors.of(failure));
             }
         });
     }

@@ -9,7 +9,7 @@ import io.althing.api.v1.ListAuditResponse;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.AuditLogReader;
@@ -90,18 +90,18 @@ final class AuditService extends AuditGrpc.AuditImplBase {
     private void read(StreamObserver<?> call, Consumer<StoreView> reader) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.whenLinearizable(member, call, store -> {
-            GrpcErrors.throwIfFailed(store.authorizer().checkRead(caller, AuditLogReader.PERMISSION_RANGE));
+            RequestErrors.throwIfFailed(store.authorizer().checkRead(caller, AuditLogReader.PERMISSION_RANGE));
             try {
                 backgroundExecutor.execute(() -> {
                     try {
                         reader.accept(store);
                     } catch (EngineClosedException _) {
                         // The store was closed, or replaced by a newer one.
-                        call.onError(GrpcErrors.of(Outcome.Reason.STOPPED));
+                        call.onError(RequestErrors.of(Outcome.Reason.STOPPED));
                     }
                 });
             } catch (RejectedExecutionException _) {
-                throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
+                throw RequestErrors.of(Outcome.Reason.OVERLOADED);
             }
         });
     }

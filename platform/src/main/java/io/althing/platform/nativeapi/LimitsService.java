@@ -8,7 +8,8 @@ import io.althing.api.v1.SetLimitsRequest;
 import io.althing.api.v1.SetLimitsResponse;
 import io.althing.node.Member;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.auth.AuthState;
@@ -18,7 +19,6 @@ import io.althing.store.auth.UserLimits;
 import io.althing.store.auth.UserRole;
 import io.althing.store.command.AuthChange;
 import io.althing.store.command.CommandResult;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
@@ -87,8 +87,8 @@ final class LimitsService extends LimitsGrpc.LimitsImplBase {
         return Stream.of(UserLimit.values()).map(UserLimit::label).toList();
     }
 
-    private static StatusRuntimeException invalid(String text) {
-        return GrpcErrors.of(new IllegalArgumentException(text));
+    private static RequestException invalid(String text) {
+        return RequestErrors.of(new IllegalArgumentException(text));
     }
 
     @Override

@@ -13,7 +13,7 @@ import io.althing.node.Member;
 import io.althing.node.Member.MemberView;
 import io.althing.node.MemberIds;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.LeaderTransferWait;
 import io.althing.platform.grpc.PeerUrls;
 import io.althing.platform.grpc.UnaryResponses;
@@ -61,7 +61,7 @@ final class MembersService extends MembersGrpc.MembersImplBase {
         long target = request.getMember();
         UnaryResponses.checked(call, () -> {
             if (member.members().stream().noneMatch(each -> each.id() == target && !each.isLearner())) {
-                throw GrpcErrors.badTransferee();
+                throw RequestErrors.badTransferee();
             }
             member.write(
                     new Command.MoveLeader(target).onBehalfOf(caller),

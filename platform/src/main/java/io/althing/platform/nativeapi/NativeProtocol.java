@@ -9,6 +9,7 @@ import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.feature.Features;
 import io.althing.platform.feature.RunningFeature;
 import io.althing.platform.gateway.JsonGateway;
+import io.althing.platform.grpc.ErrorInterceptor;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.permission.RouteAccess;
@@ -66,7 +67,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
         List<ServerServiceDefinition> intercepted = definitions.stream()
                 .map(each -> each.getServiceDescriptor().getName().equals(MembersGrpc.SERVICE_NAME)
                         ? each
-                        : ServerInterceptors.intercept(each, leaderHint))
+                        : ServerInterceptors.intercept(each, new ErrorInterceptor(), leaderHint))
                 .toList();
         return context.intercept("native", intercepted, methods);
     }

@@ -1,6 +1,6 @@
 package io.althing.platform.read;
 
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.data.KeyRange;
 import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.StoreWatcher.PollResult;
@@ -58,7 +58,7 @@ public final class ChangeCursor implements AutoCloseable {
         try {
             executor.execute(this::turn);
         } catch (RejectedExecutionException _) {
-            fail(GrpcErrors.serverStopped());
+            fail(RequestErrors.serverStopped());
         }
     }
 

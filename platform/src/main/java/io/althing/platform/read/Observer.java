@@ -1,6 +1,6 @@
 package io.althing.platform.read;
 
-import io.grpc.StatusRuntimeException;
+import io.althing.platform.error.RequestException;
 import java.util.function.Consumer;
 
 /// Receives the values of [StateAccess#observe]. No method may block.
@@ -9,7 +9,7 @@ public interface Observer<T> {
     void next(T value);
 
     /// The subscription has ended by itself. This may overlap the last call of [#next].
-    void ended(StatusRuntimeException error);
+    void ended(RequestException error);
 
     /// Returns false while the client does not read. After [Subscription#resume] it gets the latest value.
     default boolean isReady() {
@@ -17,7 +17,7 @@ public interface Observer<T> {
     }
 
     /// Returns an observer that is always ready.
-    static <T> Observer<T> of(Consumer<T> next, Consumer<StatusRuntimeException> ended) {
+    static <T> Observer<T> of(Consumer<T> next, Consumer<RequestException> ended) {
         return new Observer<>() {
             @Override
             public void next(T value) {
@@ -25,7 +25,7 @@ public interface Observer<T> {
             }
 
             @Override
-            public void ended(StatusRuntimeException error) {
+            public void ended(RequestException error) {
                 ended.accept(error);
             }
         };

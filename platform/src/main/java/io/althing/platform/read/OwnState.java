@@ -1,10 +1,11 @@
 package io.althing.platform.read;
 
 import io.althing.node.Member;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.store.engine.EngineClosedException;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.VersionCompactedException;
-import io.grpc.Status;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -15,7 +16,7 @@ public final class OwnState {
     /// Reads on this thread, and checks no permission.
     ///
     /// @param read is called again with a later state if a compaction has overtaken it
-    /// @throws io.grpc.StatusRuntimeException with `UNAVAILABLE` while the store is closed
+    /// @throws RequestException with `UNAVAILABLE` while the store is closed
     public static <T> T read(Member member, int stateMachine, Function<KeyspaceView, T> read) {
         return read(() -> read.apply(member.store().keys(stateMachine)));
     }
@@ -28,9 +29,8 @@ public final class OwnState {
             } catch (VersionCompactedException _) {
                 // There is a later state.
             } catch (EngineClosedException _) {
-                throw Status.UNAVAILABLE
-                        .withDescription("althing: this member stops or installs a snapshot: try again")
-                        .asRuntimeException();
+                throw new RequestException(
+                        ErrorKind.UNAVAILABLE, "althing: this member stops or installs a snapshot: try again");
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.althing.platform.read;
 
 import io.althing.node.Outcome;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.usage.SharedLimit;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
@@ -68,7 +68,7 @@ public final class ReadQueue {
         CompletableFuture<T> result = turn.thenApply(_ -> work.get());
         return offer(caller, () -> turn.complete(true), bytes, true)
                 ? result
-                : CompletableFuture.failedFuture(GrpcErrors.of(Outcome.Reason.OVERLOADED));
+                : CompletableFuture.failedFuture(RequestErrors.of(Outcome.Reason.OVERLOADED));
     }
 
     /// Adds a task, unless too much waits.

@@ -1,6 +1,6 @@
 package io.althing.platform.read;
 
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.module.KeyspaceView;
@@ -70,7 +70,7 @@ final class RepeatedRead<T> {
                 isLong = true;
                 changed();
             } else {
-                subscription.fail(GrpcErrors.of(e));
+                subscription.fail(RequestErrors.of(e));
             }
         }
         if (wakeUps.addAndGet(-seen) > 0) {

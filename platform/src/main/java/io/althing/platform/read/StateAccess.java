@@ -1,8 +1,9 @@
 package io.althing.platform.read;
 
 import io.althing.node.Outcome;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.CallMemory;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.state.TypedStateMachine;
 import io.althing.store.StoreView;
@@ -15,7 +16,6 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.data.WorkBudget;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.watch.KeyEvent;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -27,8 +27,8 @@ import java.util.function.Function;
 /// Writes, reads and follows the state of one state machine on behalf of callers. Any thread; only
 /// [#readNow] blocks.
 ///
-/// A future fails with a [StatusRuntimeException], which a protocol without gRPC translates by its code
-/// and its [GrpcErrors#reason]. A function that reads may throw a
+/// A future fails with a [RequestException], which a protocol without gRPC translates by its code
+/// and its [RequestException#reason]. A function that reads may throw a
 /// [io.althing.platform.state.RefusalException], or an [IllegalArgumentException] for a wrong request.
 /// It may be called again with a later state, and must not let the state or a row of it escape.
 public final class StateAccess<O> {
@@ -73,7 +73,7 @@ public final class StateAccess<O> {
                     applied -> result.apply(
                             response.cast(ModuleRequests.accepted(applied.response())), applied.revision()));
         } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(GrpcErrors.of(e));
+            return CompletableFuture.failedFuture(RequestErrors.of(e));
         }
     }
 
@@ -111,7 +111,7 @@ public final class StateAccess<O> {
                 if (e instanceof WorkBudget.Exceeded && !asLong) {
                     attempt(caller, true, bytes, read, result);
                 } else {
-                    result.completeExceptionally(GrpcErrors.of(e));
+                    result.completeExceptionally(RequestErrors.of(e));
                 }
             }
         };
@@ -137,14 +137,14 @@ public final class StateAccess<O> {
         return mayBegin.thenCompose(_ -> read(caller, permission, Consistency.SERIALIZABLE, bytes, read));
     }
 
-    private void await(Consistency consistency, Runnable next, Consumer<StatusRuntimeException> onFailure) {
+    private void await(Consistency consistency, Runnable next, Consumer<RequestException> onFailure) {
         if (consistency == Consistency.SERIALIZABLE) {
             next.run();
             return;
         }
         readers.member.awaitLinearizable(outcome -> {
             if (outcome instanceof Outcome.Unavailable<StoreView> unavailable) {
-                onFailure.accept(GrpcErrors.of(unavailable.reason()));
+                onFailure.accept(RequestErrors.of(unavailable.reason()));
             } else {
                 next.run();
             }
@@ -162,9 +162,9 @@ public final class StateAccess<O> {
         return permission.check(readers.member.store().authorizer(), caller) == null;
     }
 
-    /// @throws StatusRuntimeException unless the caller has the permission now
+    /// @throws RequestException unless the caller has the permission now
     public void require(Caller caller, ReadPermission permission) {
-        GrpcErrors.throwIfFailed(permission.check(readers.member.store().authorizer(), caller));
+        RequestErrors.throwIfFailed(permission.check(readers.member.store().authorizer(), caller));
     }
 
     /// Returns a permission that a caller loses with any change of its user or its roles: for a subscription
@@ -184,7 +184,7 @@ public final class StateAccess<O> {
 
     /// For protocols that cannot tell their clients why a subscription has ended.
     ///
-    /// @throws StatusRuntimeException `RESOURCE_EXHAUSTED` unless the caller may have one more subscription
+    /// @throws RequestException `RESOURCE_EXHAUSTED` unless the caller may have one more subscription
     public void requireWatch(Caller caller) {
         try (var counter = readers.userMeters.watchCounter()) {
             counter.add(caller);
@@ -201,7 +201,7 @@ public final class StateAccess<O> {
             KeyRange range,
             long from,
             ChangeFeed.Listener listener,
-            Consumer<StatusRuntimeException> onEnd) {
+            Consumer<RequestException> onEnd) {
         var subscription = new Subscription(readers, caller, permission, onEnd);
         var guarded = new ChangeFeed.Listener() {
             @Override
@@ -222,7 +222,7 @@ public final class StateAccess<O> {
                         callback.run();
                     }
                 } catch (RuntimeException e) {
-                    subscription.fail(GrpcErrors.of(e));
+                    subscription.fail(RequestErrors.of(e));
                 }
             }
         };
@@ -280,7 +280,7 @@ public final class StateAccess<O> {
             }
 
             @Override
-            public synchronized void ended(StatusRuntimeException error) {
+            public synchronized void ended(RequestException error) {
                 isOver = true;
                 out.onError(error);
             }

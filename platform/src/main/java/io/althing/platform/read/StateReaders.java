@@ -2,13 +2,13 @@ package io.althing.platform.read;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.usage.UserMeters;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
 import io.althing.store.data.WorkBudget;
-import io.grpc.StatusRuntimeException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -85,14 +85,14 @@ public final class StateReaders implements AutoCloseable {
     /// Runs a single read of a client, unless too many wait.
     ///
     /// @param bytes the memory of its request
-    void read(Caller caller, boolean isLong, long bytes, Runnable task, Consumer<StatusRuntimeException> onRefused) {
+    void read(Caller caller, boolean isLong, long bytes, Runnable task, Consumer<RequestException> onRefused) {
         offer(caller, isLong, bytes, task, true, onRefused);
     }
 
     /// Runs a task of a subscription, which never has more than one waiting.
     ///
     /// @param isLong whether the task reads many keys: see [StateAccess#sizedFor]
-    void execute(Caller caller, boolean isLong, Runnable task, Consumer<StatusRuntimeException> onStopped) {
+    void execute(Caller caller, boolean isLong, Runnable task, Consumer<RequestException> onStopped) {
         offer(caller, isLong, 0, task, false, onStopped);
     }
 
@@ -102,13 +102,13 @@ public final class StateReaders implements AutoCloseable {
             long bytes,
             Runnable task,
             boolean isLimited,
-            Consumer<StatusRuntimeException> onRefused) {
+            Consumer<RequestException> onRefused) {
         try {
             if (!(isLong ? longReads : shortReads).offer(caller, task, bytes, isLimited)) {
-                onRefused.accept(GrpcErrors.of(Outcome.Reason.OVERLOADED));
+                onRefused.accept(RequestErrors.of(Outcome.Reason.OVERLOADED));
             }
         } catch (RejectedExecutionException _) {
-            onRefused.accept(GrpcErrors.serverStopped());
+            onRefused.accept(RequestErrors.serverStopped());
         }
     }
 
@@ -122,14 +122,14 @@ public final class StateReaders implements AutoCloseable {
         if (subscription.isOver()) {
             subscriptions.remove(subscription);
         } else if (isDrained) {
-            subscription.fail(GrpcErrors.serverStopped());
+            subscription.fail(RequestErrors.serverStopped());
         }
     }
 
     /// Ends all subscriptions, and those that begin from now on: their clients continue at another member.
     public void drain() {
         isDrained = true;
-        subscriptions.forEach(each -> each.fail(GrpcErrors.serverStopped()));
+        subscriptions.forEach(each -> each.fail(RequestErrors.serverStopped()));
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.althing.platform.read;
 
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.usage.WatchCounter;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult.Failure;
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -15,14 +15,13 @@ public final class Subscription implements AutoCloseable {
     final Caller caller;
     private final StateReaders readers;
     private final ReadPermission permission;
-    private final Consumer<StatusRuntimeException> onEnd;
+    private final Consumer<RequestException> onEnd;
     private final WatchCounter counter;
     private final AtomicBoolean isOver = new AtomicBoolean();
     private volatile List<ChangeFeed> feeds = List.of();
     private volatile Runnable resume = () -> {};
 
-    Subscription(
-            StateReaders readers, Caller caller, ReadPermission permission, Consumer<StatusRuntimeException> onEnd) {
+    Subscription(StateReaders readers, Caller caller, ReadPermission permission, Consumer<RequestException> onEnd) {
         this.readers = readers;
         this.caller = caller;
         this.permission = permission;
@@ -34,7 +33,7 @@ public final class Subscription implements AutoCloseable {
     void count() {
         try {
             counter.add(caller);
-        } catch (StatusRuntimeException e) {
+        } catch (RequestException e) {
             fail(e);
         }
     }
@@ -60,7 +59,7 @@ public final class Subscription implements AutoCloseable {
     /// Returns whether this goes on; ends it if the caller has lost the permission.
     boolean isAllowed() {
         if (permission.check(readers.member.store().authorizer(), caller) instanceof Failure failure) {
-            fail(GrpcErrors.of(failure));
+            fail(RequestErrors.of(failure));
         }
         return !isOver.get();
     }
@@ -69,7 +68,7 @@ public final class Subscription implements AutoCloseable {
         return isOver.get();
     }
 
-    void fail(StatusRuntimeException error) {
+    void fail(RequestException error) {
         if (end()) {
             onEnd.accept(error);
         }

@@ -2,6 +2,7 @@ package io.althing.platform.usage;
 
 import static io.althing.store.data.Limit.Unit.MILLISECONDS;
 
+import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
@@ -84,7 +85,7 @@ public final class ClientMeter implements AutoCloseable {
 
     /// Charges a request to its caller. The meter of one request does so only once.
     ///
-    /// @throws StatusRuntimeException `RESOURCE_EXHAUSTED` with the name of the limit that refuses it
+    /// @throws RequestException `RESOURCE_EXHAUSTED` with the name of the limit that refuses it
     public void admit(Caller caller) {
         UserMeter found = all == null || user != null && !isStream ? null : all.of(caller);
         if (found != null) {

@@ -1,6 +1,7 @@
 package io.althing.platform.usage;
 
 import com.google.protobuf.MessageLite;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -128,7 +129,7 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
         private void fail(Throwable failure) {
             try {
-                close(GrpcErrors.of(failure).getStatus(), new Metadata());
+                close(GrpcErrors.status(RequestErrors.of(failure)), new Metadata());
             } catch (IllegalStateException _) {
                 // The service has closed the call.
             }

@@ -1,12 +1,12 @@
 package io.althing.platform.usage;
 
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
 import io.althing.store.auth.UserLimit;
 import io.althing.store.auth.UserLimits;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +77,7 @@ final class UserMeter {
 
     /// Counts one more connection or watch.
     ///
-    /// @throws StatusRuntimeException if the user has as many as its limit allows
+    /// @throws RequestException if the user has as many as its limit allows
     void open(AtomicLong count, UserLimit limit) {
         long max = limits().get(limit);
         if (count.incrementAndGet() > max) {
@@ -91,14 +91,14 @@ final class UserMeter {
     }
 
     /// Counts a refusal and returns its error. The SDK repeats a request after etcd's text for a rate.
-    StatusRuntimeException refuse(UserLimit limit, long max) {
+    RequestException refuse(UserLimit limit, long max) {
         refused.merge(limit, 1L, Long::sum);
         boolean isRate = limit == UserLimit.REQUESTS_PER_SECOND || limit == UserLimit.BYTES_PER_SECOND;
-        return Status.RESOURCE_EXHAUSTED
-                .withDescription((isRate ? "etcdserver: too many requests" : "althing: too many " + limit.label())
+        return new RequestException(
+                ErrorKind.RESOURCE_EXHAUSTED,
+                (isRate ? "etcdserver: too many requests" : "althing: too many " + limit.label())
                         + ": user " + name + " has reached its limit " + limit.label() + " of " + max
-                        + " at this member; try again later, or raise the limit with `ctl limit set`")
-                .asRuntimeException();
+                        + " at this member; try again later, or raise the limit with `ctl limit set`");
     }
 
     long storedBytes() {

@@ -1,5 +1,6 @@
 package io.althing.platform.usage;
 
+import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.UserLimit;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +19,7 @@ public final class WatchCounter implements AutoCloseable {
 
     /// Counts one more watch. If the client has logged in as another user, all its watches move to that one.
     ///
-    /// @throws io.grpc.StatusRuntimeException `RESOURCE_EXHAUSTED` if the user has as many as it may
+    /// @throws RequestException `RESOURCE_EXHAUSTED` if the user has as many as it may
     public synchronized void add(Caller caller) {
         if (isClosed) {
             return;

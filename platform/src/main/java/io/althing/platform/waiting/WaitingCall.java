@@ -1,7 +1,7 @@
 package io.althing.platform.waiting;
 
 import io.althing.node.metrics.WaitingCallMetrics;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.data.KeyRange;
 import io.althing.store.watch.StoreWatcher.PollResult;
 import io.althing.store.watch.WatchHub;
@@ -96,7 +96,7 @@ public final class WaitingCall<A> implements StreamObserver<A> {
         try {
             timeout = all.timers().schedule(expired, millis, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException _) {
-            onError(GrpcErrors.serverStopped());
+            onError(RequestErrors.serverStopped());
         }
     }
 

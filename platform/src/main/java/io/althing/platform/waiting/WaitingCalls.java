@@ -1,7 +1,7 @@
 package io.althing.platform.waiting;
 
 import io.althing.node.metrics.WaitingCallMetrics;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.grpc.stub.StreamObserver;
@@ -36,7 +36,7 @@ public final class WaitingCalls implements MetricsSource {
 
     /// Makes a call that can wait. To be called within the call's handler.
     ///
-    /// @param call receives the response, or a `StatusRuntimeException` that says why there is
+    /// @param call receives the response, or a `RequestException` that says why there is
     ///     none: with `UNAVAILABLE` the client should try another member. Without gRPC pass an
     ///     observer that translates both, and call [WaitingCall#cancel] when the client disconnects
     /// @param waitingCallMetrics counts the call, if it has to wait
@@ -62,7 +62,7 @@ public final class WaitingCalls implements MetricsSource {
     void begin(WaitingCall<?> call) {
         calls.add(call);
         if (isStopped) {
-            call.onError(GrpcErrors.serverStopped());
+            call.onError(RequestErrors.serverStopped());
         }
     }
 
@@ -74,7 +74,7 @@ public final class WaitingCalls implements MetricsSource {
     public void failMovable() {
         for (WaitingCall<?> call : calls) {
             if (call.isMovable()) {
-                call.onError(GrpcErrors.noLeader());
+                call.onError(RequestErrors.noLeader());
             }
         }
     }
@@ -84,7 +84,7 @@ public final class WaitingCalls implements MetricsSource {
     public void drain() {
         isStopped = true;
         for (WaitingCall<?> call : calls) {
-            call.onError(GrpcErrors.serverStopped());
+            call.onError(RequestErrors.serverStopped());
         }
     }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.althing.platform.authentication.JwtOptions.Method;
+import io.althing.platform.error.RequestException;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
-import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -78,7 +78,7 @@ class JwtTokenProviderTest {
                 .isInstanceOfSatisfying(
                         TokenProvider.Verification.Invalid.class,
                         invalid -> assertThat(invalid.error())
-                                .hasMessage("UNAUTHENTICATED: etcdserver: invalid auth token"));
+                                .hasToString("UNAUTHENTICATED: etcdserver: invalid auth token"));
     }
 
     @ParameterizedTest
@@ -116,7 +116,7 @@ class JwtTokenProviderTest {
                 .isInstanceOfSatisfying(
                         TokenProvider.Verification.Invalid.class,
                         invalid -> assertThat(invalid.error())
-                                .hasMessage("INVALID_ARGUMENT: etcdserver: revision of auth store is old"));
+                                .hasToString("INVALID_ARGUMENT: etcdserver: revision of auth store is old"));
     }
 
     @Test
@@ -170,7 +170,7 @@ class JwtTokenProviderTest {
     void withoutAPrivateKeyNoTokensAreIssued() throws Exception {
         JwtTokenProvider tokens = tokens(Method.ES256, null, keys(Method.ES256).getPublic(), NOW);
         assertThatThrownBy(() -> tokens.issue(AUTH, ANN))
-                .isInstanceOf(StatusRuntimeException.class)
+                .isInstanceOf(RequestException.class)
                 .hasMessageContaining("cannot issue them");
     }
 }

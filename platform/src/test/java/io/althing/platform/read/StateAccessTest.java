@@ -9,7 +9,8 @@ import io.althing.platform.Notes;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolOptions;
 import io.althing.platform.SoloMember;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
@@ -19,7 +20,6 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.StateMachineModules;
 import io.althing.store.watch.KeyEvent;
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -131,7 +131,7 @@ class StateAccessTest {
     }
 
     private static String errorOf(CompletableFuture<?> result) {
-        return result.handle((_, failure) -> GrpcErrors.of(failure).getMessage())
+        return result.handle((_, failure) -> RequestErrors.of(failure).toString())
                 .join();
     }
 
@@ -139,8 +139,8 @@ class StateAccessTest {
         return received.poll(30, TimeUnit.SECONDS);
     }
 
-    private void ended(StatusRuntimeException error) {
-        received.add(error.getStatus().getCode().name());
+    private void ended(RequestException error) {
+        received.add(error.kind().name());
     }
 
     /// Observes the text of the note that the text of the note "a" names.
@@ -161,7 +161,7 @@ class StateAccessTest {
                     }
 
                     @Override
-                    public void ended(StatusRuntimeException error) {
+                    public void ended(RequestException error) {
                         StateAccessTest.this.ended(error);
                     }
 

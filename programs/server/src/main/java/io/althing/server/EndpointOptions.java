@@ -1,6 +1,6 @@
 package io.althing.server;
 
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.server.config.UsageException;
 import io.althing.server.tls.CommandTls;
 import io.grpc.ManagedChannel;
@@ -91,7 +91,7 @@ record EndpointOptions(
 
     /// Whether a member refused a call because authentication is on and the call had no user.
     static boolean needsLogin(StatusRuntimeException failure) {
-        return Objects.equals(failure.getStatus().getDescription(), GrpcErrors.USER_EMPTY);
+        return Objects.equals(failure.getStatus().getDescription(), RequestErrors.USER_EMPTY);
     }
 
     /// Returns the reason of a failed call: its status code, and the cause if TLS failed.

@@ -113,9 +113,7 @@ class ArchitectureRulesTest {
                 Map.entry("protocol.rocketmq", BELOW_FEATURES + " feature.messaging"),
                 Map.entry("protocol.kubernetes", BELOW_FEATURES + " feature.kubernetes feature.coordination"),
                 Map.entry("protocol.redis", BELOW_FEATURES + " feature.redis"),
-                Map.entry(
-                        "server",
-                        BELOW_FEATURES + " protocol.etcd agent backup journal cli client lab"),
+                Map.entry("server", BELOW_FEATURES + " protocol.etcd agent backup journal cli client lab"),
                 Map.entry("lab", "raft gossip store"),
                 Map.entry("api", ""),
                 Map.entry("client", "api"),
@@ -327,6 +325,29 @@ class ArchitectureRulesTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.etcd..")
                 .because("it is shared by all protocols"));
+    }
+
+    @Test
+    void onlyTheEdgesThatSpeakGrpcUseItsErrors() {
+        String edges = String.join(
+                "|",
+                "platform\\.(grpc|gateway)\\..*",
+                // Interceptors and tracers, which see the status that ends a call.
+                ".*Interceptor|.*\\.(CountedRequests|MeteredCall|InboundBudget|GrpcMetrics|Tracing)",
+                "server\\.traffic\\..*",
+                "protocol\\.nacos\\.wire\\.PayloadMarshaller",
+                // Clients.
+                ".*\\.(GrpcCaller|EndpointOptions|StatusCommand|WaitReadyCommand)");
+        check(noClasses()
+                .that()
+                .resideInAnyPackage(
+                        "io.althing.platform..", "io.althing.feature..", "io.althing.protocol..", "io.althing.server..")
+                .and()
+                .haveNameNotMatching("io\\.althing\\.(" + edges + ")(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io\\.grpc\\.Status.*")
+                .because("a request fails with a RequestException, which each protocol translates"));
     }
 
     @Test

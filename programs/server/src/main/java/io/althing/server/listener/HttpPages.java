@@ -5,6 +5,7 @@ import io.althing.node.Outcome;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.RoutePattern;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.gateway.JsonGateway;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.server.telemetry.DebugVars;
@@ -15,7 +16,6 @@ import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -110,14 +110,15 @@ final class HttpPages {
                 .whenComplete((text, failure) -> reply.accept(
                         failure == null
                                 ? new Page(HttpResponseStatus.OK, "text/plain; version=0.0.4; charset=utf-8", text)
-                                : metricsFailure(Status.fromThrowable(failure))));
+                                : metricsFailure(failure)));
     }
 
-    private static Page metricsFailure(Status status) {
-        return switch (status.getCode()) {
-            case UNAUTHENTICATED -> new Page(HttpResponseStatus.UNAUTHORIZED, TEXT, status.getDescription() + "\n");
+    private static Page metricsFailure(Throwable failure) {
+        return switch (RequestErrors.kindOf(failure)) {
+            case UNAUTHENTICATED ->
+                new Page(HttpResponseStatus.UNAUTHORIZED, TEXT, RequestErrors.messageOf(failure) + "\n");
             case RESOURCE_EXHAUSTED ->
-                new Page(HttpResponseStatus.TOO_MANY_REQUESTS, TEXT, status.getDescription() + "\n");
+                new Page(HttpResponseStatus.TOO_MANY_REQUESTS, TEXT, RequestErrors.messageOf(failure) + "\n");
             default -> new Page(HttpResponseStatus.INTERNAL_SERVER_ERROR, TEXT, "the metrics cannot be read\n");
         };
     }

@@ -10,6 +10,7 @@ import io.althing.platform.endpoint.GrpcEndpoint;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.gateway.JsonGateway;
+import io.althing.platform.grpc.ErrorInterceptor;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.platform.usage.UsageInterceptor;
@@ -127,7 +128,7 @@ public final class RunningProtocols implements AutoCloseable {
     List<ServerServiceDefinition> metered(List<ServerServiceDefinition> plain) {
         var usage = new UsageInterceptor(context.userMeters(), context.timers());
         return plain.stream()
-                .map(service -> ServerInterceptors.intercept(service, usage))
+                .map(service -> ServerInterceptors.intercept(service, new ErrorInterceptor(), usage))
                 .toList();
     }
 

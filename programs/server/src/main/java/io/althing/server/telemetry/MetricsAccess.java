@@ -3,11 +3,12 @@ package io.althing.server.telemetry;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -38,8 +39,7 @@ public final class MetricsAccess {
     /// A member without a leader cannot check a password, and its metrics are needed most.
     private static final long LOGIN_SECONDS_MAX = 2;
 
-    private static final Set<Status.Code> REFUSED_LOGIN =
-            Set.of(Status.Code.UNAUTHENTICATED, Status.Code.RESOURCE_EXHAUSTED);
+    private static final Set<ErrorKind> REFUSED_LOGIN = Set.of(ErrorKind.UNAUTHENTICATED, ErrorKind.RESOURCE_EXHAUSTED);
 
     private final ProtocolContext context;
     private final TokenCallers callers;
@@ -61,11 +61,10 @@ public final class MetricsAccess {
         String token = TokenCallers.token(headers);
         return callers.find(RouteAccess.USER, token, client)
                 .thenApply(this::mayRead)
-                .exceptionallyCompose(failure -> token.contains(":")
-                                && REFUSED_LOGIN.contains(
-                                        Status.fromThrowable(failure).getCode())
-                        ? CompletableFuture.failedFuture(failure)
-                        : CompletableFuture.completedFuture(false))
+                .exceptionallyCompose(
+                        failure -> token.contains(":") && REFUSED_LOGIN.contains(RequestErrors.kindOf(failure))
+                                ? CompletableFuture.failedFuture(failure)
+                                : CompletableFuture.completedFuture(false))
                 .completeOnTimeout(false, LOGIN_SECONDS_MAX, TimeUnit.SECONDS);
     }
 

@@ -1,12 +1,12 @@
 package io.althing.protocol.dns;
 
+import io.althing.platform.error.RequestException;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.dns.answer.DnsResponder;
 import io.althing.protocol.dns.answer.Recursors;
 import io.althing.protocol.dns.answer.SourceLimits;
-import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -103,7 +103,7 @@ final class DnsQueries implements MetricsSource {
         ClientMeter meter;
         try {
             meter = admission.get();
-        } catch (StatusRuntimeException _) {
+        } catch (RequestException _) {
             // A resolver asks again, or at another member.
             aboveLimit.increment();
             return null;

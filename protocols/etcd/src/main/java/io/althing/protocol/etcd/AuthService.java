@@ -7,7 +7,7 @@ import io.althing.node.Outcome;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.authentication.PasswordHasher;
 import io.althing.platform.authentication.TokenProvider;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.EtcdPermissions;
@@ -163,7 +163,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                             call,
                             () -> UnaryResponses.complete(call, token(store, auth, Objects.requireNonNull(user))));
                 case WRONG -> call.onError(EtcdErrors.authenticationFailed());
-                case THROTTLED -> call.onError(GrpcErrors.of(Outcome.Reason.OVERLOADED));
+                case THROTTLED -> call.onError(RequestErrors.of(Outcome.Reason.OVERLOADED));
             }
         }));
     }
@@ -179,7 +179,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         try {
             task.run();
         } catch (RejectedExecutionException _) {
-            throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
+            throw RequestErrors.of(Outcome.Reason.OVERLOADED);
         }
     }
 
@@ -248,7 +248,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             requireOwnOrRoot(store, caller, request.getName().equals(caller.user()));
             User user = store.auth().user(request.getName());
             if (user == null) {
-                throw GrpcErrors.of(Failure.USER_NOT_FOUND);
+                throw RequestErrors.of(Failure.USER_NOT_FOUND);
             }
             return AuthUserGetResponse.newBuilder()
                     .setHeader(responses.header(store.revision()))
@@ -261,7 +261,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.respondLinearizable(member, call, store -> {
-            GrpcErrors.throwIfFailed(store.authorizer().checkRoot(caller));
+            RequestErrors.throwIfFailed(store.authorizer().checkRoot(caller));
             return AuthUserListResponse.newBuilder()
                     .setHeader(responses.header(store.revision()))
                     .addAllUsers(store.auth().users().keySet())
@@ -318,7 +318,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             requireOwnOrRoot(store, caller, self != null && self.roles().contains(request.getRole()));
             UserRole role = store.auth().role(request.getRole());
             if (role == null) {
-                throw GrpcErrors.of(Failure.ROLE_NOT_FOUND);
+                throw RequestErrors.of(Failure.ROLE_NOT_FOUND);
             }
             AuthRoleGetResponse.Builder response =
                     AuthRoleGetResponse.newBuilder().setHeader(responses.header(store.revision()));
@@ -334,7 +334,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.respondLinearizable(member, call, store -> {
-            GrpcErrors.throwIfFailed(store.authorizer().checkRoot(caller));
+            RequestErrors.throwIfFailed(store.authorizer().checkRoot(caller));
             return AuthRoleListResponse.newBuilder()
                     .setHeader(responses.header(store.revision()))
                     .addAllRoles(store.auth().roles().keySet())
@@ -382,11 +382,11 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     /// Called before a request is validated, so that only root sees validation errors.
     private void requireRoot() {
-        GrpcErrors.throwIfFailed(member.store().authorizer().checkRoot(AuthenticationInterceptor.currentCaller()));
+        RequestErrors.throwIfFailed(member.store().authorizer().checkRoot(AuthenticationInterceptor.currentCaller()));
     }
 
     private static void requireOwnOrRoot(StoreView store, Caller caller, boolean isOwn) {
-        GrpcErrors.throwIfFailed(
+        RequestErrors.throwIfFailed(
                 isOwn
                         ? store.authorizer().checkAuthenticated(caller)
                         : store.authorizer().checkRoot(caller));
@@ -394,7 +394,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
     private static void requireUser(String name) {
         if (name.isEmpty()) {
-            throw GrpcErrors.emptyUser();
+            throw RequestErrors.emptyUser();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd;
 
+import io.althing.platform.grpc.GrpcErrors;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.grpc.InternalMetadata;
 import io.grpc.InternalMetadata.TrustedAsciiMarshaller;
@@ -35,7 +36,7 @@ final class ClientVersionInterceptor implements ServerInterceptor {
         if (version == null || isUtf8(version)) {
             return next.startCall(call, headers);
         }
-        call.close(EtcdErrors.invalidClientApiVersion().getStatus(), new Metadata());
+        call.close(GrpcErrors.status(EtcdErrors.invalidClientApiVersion()), new Metadata());
         return new ServerCall.Listener<>() {};
     }
 

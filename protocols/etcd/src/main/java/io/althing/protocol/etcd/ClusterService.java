@@ -3,7 +3,7 @@ package io.althing.protocol.etcd;
 import io.althing.node.Member;
 import io.althing.node.MemberIds;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.PeerUrls;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.protocol.etcd.message.EtcdResponses;
@@ -54,7 +54,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
     }
 
     private MemberListResponse list(StoreView store, Caller caller) {
-        GrpcErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
+        RequestErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
         return MemberListResponse.newBuilder()
                 .setHeader(header())
                 .addAllMembers(members())

@@ -1,8 +1,8 @@
 package io.althing.protocol.etcd;
 
 import io.althing.node.metrics.NodeMetrics;
+import io.althing.platform.error.RequestErrors;
 import io.etcd.jetcd.api.MemberPromoteResponse;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
 /// Counts promotions of learners by their result.
@@ -16,7 +16,7 @@ record CountedPromotion(StreamObserver<MemberPromoteResponse> call, NodeMetrics 
 
     @Override
     public void onError(Throwable error) {
-        metrics.promotionFailed(String.valueOf(Status.fromThrowable(error).getDescription()));
+        metrics.promotionFailed(RequestErrors.messageOf(error));
         call.onError(error);
     }
 

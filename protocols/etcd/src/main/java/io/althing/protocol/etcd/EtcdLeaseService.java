@@ -5,8 +5,8 @@ import io.althing.node.Member;
 import io.althing.node.Member.LeaseLife;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ByteStrings;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.protocol.etcd.message.EtcdResponses;
@@ -84,7 +84,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.checked(call, () -> {
-            GrpcErrors.throwIfFailed(member.store().authorizer().checkAuthenticated(caller));
+            RequestErrors.throwIfFailed(member.store().authorizer().checkAuthenticated(caller));
             timeToLive(caller, request, call);
         });
     }
@@ -102,7 +102,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
                     }
                 }
                 case Outcome.Unavailable<Optional<LeaseLife>>(var reason, var isDefinite) ->
-                    call.onError(GrpcErrors.of(reason));
+                    call.onError(RequestErrors.of(reason));
             }
         });
     }
@@ -124,7 +124,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
             LeaseTimeToLiveResponse.Builder response,
             StreamObserver<LeaseTimeToLiveResponse> call) {
         UnaryResponses.respondLinearizable(member, call, store -> {
-            GrpcErrors.throwIfFailed(store.authorizer().checkLeaseKeys(caller, id));
+            RequestErrors.throwIfFailed(store.authorizer().checkLeaseKeys(caller, id));
             for (Bytes key : store.leaseKeys(id)) {
                 response.addKeys(ByteStrings.toByteString(key));
             }
@@ -142,9 +142,9 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.respondLinearizable(member, call, store -> {
             for (Store.Lease lease : store.leases()) {
-                GrpcErrors.throwIfFailed(store.authorizer().checkLeaseKeys(caller, lease.id()));
+                RequestErrors.throwIfFailed(store.authorizer().checkLeaseKeys(caller, lease.id()));
             }
-            GrpcErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
+            RequestErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
             var visible = store.leases().stream()
                     .filter(lease -> !store.leaseKeys(lease.id()).isEmpty()
                             || store.authorizer().checkLease(caller, lease.id()) == null)

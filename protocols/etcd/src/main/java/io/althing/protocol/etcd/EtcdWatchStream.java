@@ -1,9 +1,9 @@
 package io.althing.protocol.etcd;
 
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -150,7 +150,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, StreamWatch
     }
 
     @Override
-    public void fail(StatusRuntimeException error) {
+    public void fail(RequestException error) {
         if (!isOver) {
             end();
             out.onError(error);

@@ -5,14 +5,14 @@ import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.etcd.message.EtcdResponses;
 import io.althing.protocol.etcd.message.NewerFields;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult.Failure;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
@@ -56,7 +56,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         Failure refusal = SessionsService.toRenew(member, request.getID())
                 .check(member.store().authorizer(), caller);
         if (refusal != null) {
-            fail(GrpcErrors.of(refusal));
+            fail(RequestErrors.of(refusal));
             return;
         }
         long revision = member.store().revision();
@@ -80,7 +80,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
                                 .setTTL(ttlSeconds),
                         new CoordinationQueries(member.store().keys(CoordinationModule.NUMBER))
                                 .forcedReleaseRevision(id)));
-            case Outcome.Unavailable<Long>(var reason, var isDefinite) -> fail(GrpcErrors.of(reason));
+            case Outcome.Unavailable<Long>(var reason, var isDefinite) -> fail(RequestErrors.of(reason));
         }
         completeIfDone();
         finished++;
@@ -95,7 +95,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         }
     }
 
-    private synchronized void fail(StatusRuntimeException error) {
+    private synchronized void fail(RequestException error) {
         if (!isOver) {
             isOver = true;
             out.onError(error);

@@ -4,7 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.protocol.etcd.message.DuplicateKeyCheck;
@@ -177,7 +177,7 @@ final class KvService extends KVGrpc.KVImplBase {
         long expected =
                 command instanceof KeyOperation operation ? member.store().estimateResultBytes(operation) : 0;
         if (expected > Store.ENTRY_RESULT_BYTES_MAX) {
-            throw GrpcErrors.of(CommandResult.Failure.RESPONSE_TOO_LARGE);
+            throw RequestErrors.of(CommandResult.Failure.RESPONSE_TOO_LARGE);
         }
         try {
             reservation.reserve(expected);
@@ -235,13 +235,13 @@ final class KvService extends KVGrpc.KVImplBase {
                         () -> respondAfterRemoval(call, response), COMPACTION_POLL_MILLIS, TimeUnit.MILLISECONDS);
             }
         } catch (EngineClosedException | RejectedExecutionException _) {
-            call.onError(GrpcErrors.of(Outcome.Reason.STOPPED));
+            call.onError(RequestErrors.of(Outcome.Reason.STOPPED));
         }
     }
 
     private void checkSize(MessageLite request) {
         if (request.getSerializedSize() > options.requestMaxBytes()) {
-            throw GrpcErrors.requestTooLarge();
+            throw RequestErrors.requestTooLarge();
         }
     }
 }

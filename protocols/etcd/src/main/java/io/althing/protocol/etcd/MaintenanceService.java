@@ -5,7 +5,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.metrics.Histogram;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.LeaderTransferWait;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.protocol.etcd.message.EtcdErrors;
@@ -80,7 +80,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.checked(call, () -> {
-            GrpcErrors.throwIfFailed(member.store().authorizer().checkAuthenticated(caller));
+            RequestErrors.throwIfFailed(member.store().authorizer().checkAuthenticated(caller));
             UnaryResponses.complete(call, status());
         });
     }
@@ -124,7 +124,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     }
 
     private void requireRoot() {
-        GrpcErrors.throwIfFailed(member.store().authorizer().checkRoot(AuthenticationInterceptor.currentCaller()));
+        RequestErrors.throwIfFailed(member.store().authorizer().checkRoot(AuthenticationInterceptor.currentCaller()));
     }
 
     /// The storage engine reclaims space by itself. This call makes it do so at once.
@@ -158,11 +158,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                     task.run();
                 } catch (EngineClosedException _) {
                     // The store was closed, or replaced by a newer one.
-                    call.onError(GrpcErrors.of(Outcome.Reason.STOPPED));
+                    call.onError(RequestErrors.of(Outcome.Reason.STOPPED));
                 }
             });
         } catch (RejectedExecutionException _) {
-            throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
+            throw RequestErrors.of(Outcome.Reason.OVERLOADED);
         }
     }
 
@@ -225,7 +225,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             }
             long target = request.getTargetID();
             if (member.members().stream().noneMatch(each -> each.id() == target && !each.isLearner())) {
-                throw GrpcErrors.badTransferee();
+                throw RequestErrors.badTransferee();
             }
             audit("leader.move", "to member " + Long.toHexString(target));
             member.transferLeadership(target);
@@ -256,7 +256,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             if (!isOneBefore) {
                 throw EtcdErrors.downgradeTarget();
             }
-            throw GrpcErrors.notCapable();
+            throw RequestErrors.notCapable();
         });
     }
 
@@ -268,7 +268,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         switch (request.getAction()) {
             case GET ->
                 UnaryResponses.respondLinearizable(member, call, store -> {
-                    GrpcErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
+                    RequestErrors.throwIfFailed(store.authorizer().checkAuthenticated(caller));
                     return alarms(
                             store.revision(),
                             store.alarms().stream()

@@ -1,10 +1,10 @@
 package io.althing.protocol.etcd;
 
-import io.althing.protocol.etcd.snapshot.SnapshotWriter;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.protocol.etcd.message.EtcdErrors;
+import io.althing.protocol.etcd.snapshot.SnapshotWriter;
 import io.althing.store.StoreSnapshot;
 import io.althing.store.data.Limit;
 import io.althing.store.engine.EngineClosedException;
@@ -68,7 +68,7 @@ final class SnapshotService implements AutoCloseable {
 
     void send(ServerCallStreamObserver<SnapshotResponse> call) {
         if (!permits.tryAcquire()) {
-            throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
+            throw RequestErrors.of(Outcome.Reason.OVERLOADED);
         }
         long beganNanos = System.nanoTime();
         SnapshotStream stream = new SnapshotStream(call, sendExecutor, () -> {
@@ -78,7 +78,7 @@ final class SnapshotService implements AutoCloseable {
         try {
             backgroundExecutor.execute(() -> create(call, stream));
         } catch (RejectedExecutionException _) {
-            stream.fail(GrpcErrors.of(Outcome.Reason.OVERLOADED));
+            stream.fail(RequestErrors.of(Outcome.Reason.OVERLOADED));
         }
     }
 
@@ -97,12 +97,12 @@ final class SnapshotService implements AutoCloseable {
         } catch (CancellationException _) {
             stream.cancel();
         } catch (EngineClosedException _) {
-            stream.fail(GrpcErrors.of(Outcome.Reason.STOPPED));
+            stream.fail(RequestErrors.of(Outcome.Reason.STOPPED));
         } catch (IOException e) {
             LOG.log(System.Logger.Level.WARNING, "event=snapshot_failed file={0} why={1}", file, e);
             stream.fail(EtcdErrors.snapshotFailed(e));
         } catch (RuntimeException | Error e) {
-            stream.fail(GrpcErrors.of(Outcome.Reason.STOPPED));
+            stream.fail(RequestErrors.of(Outcome.Reason.STOPPED));
             throw e;
         } finally {
             delete(file);

@@ -1,11 +1,11 @@
 package io.althing.protocol.etcd;
 
 import com.google.protobuf.UnsafeByteOperations;
-import io.althing.protocol.etcd.snapshot.SnapshotFile;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.etcd.message.EtcdErrors;
 import io.althing.protocol.etcd.message.NewerFields;
+import io.althing.protocol.etcd.snapshot.SnapshotFile;
 import io.etcd.jetcd.api.SnapshotResponse;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -101,11 +101,11 @@ final class SnapshotStream {
                 .setBlob(UnsafeByteOperations.unsafeWrap(blob))));
     }
 
-    void fail(StatusRuntimeException error) {
+    void fail(RequestException error) {
         execute(() -> failNow(error));
     }
 
-    private void failNow(StatusRuntimeException error) {
+    private void failNow(RequestException error) {
         if (!isOver) {
             out.onError(error);
             end();

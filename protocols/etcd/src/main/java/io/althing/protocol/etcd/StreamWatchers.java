@@ -2,8 +2,9 @@ package io.althing.protocol.etcd;
 
 import io.althing.node.Member;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.CallMemory;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.read.Revocations;
 import io.althing.platform.usage.SharedLimit;
 import io.althing.platform.usage.WatchCounter;
@@ -22,7 +23,6 @@ import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchCreateRequest.FilterType;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
-import io.grpc.StatusRuntimeException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.TreeMap;
@@ -54,7 +54,7 @@ final class StreamWatchers implements AutoCloseable {
         void send(WatchResponse response);
 
         /// Ends the stream and closes the watchers.
-        void fail(StatusRuntimeException error);
+        void fail(RequestException error);
 
         /// Executes an action in a later run of the stream. Thread-safe.
         void enqueue(Runnable action);
@@ -96,7 +96,7 @@ final class StreamWatchers implements AutoCloseable {
     private final Caller caller;
 
     /// The error of the token that the stream was opened with; null if there is none.
-    private final @Nullable StatusRuntimeException tokenError;
+    private final @Nullable RequestException tokenError;
 
     private final CallMemory memory = CallMemory.current();
     private final Member member;
@@ -181,7 +181,7 @@ final class StreamWatchers implements AutoCloseable {
             return EtcdErrors.goErrorText(tokenError);
         }
         Failure refusal = member.store().authorizer().checkRead(caller, range);
-        return refusal == null ? null : EtcdErrors.goErrorText(GrpcErrors.of(refusal));
+        return refusal == null ? null : EtcdErrors.goErrorText(RequestErrors.of(refusal));
     }
 
     private @Nullable String refusal(WatchCreateRequest request, KeyRange range) {
@@ -193,7 +193,7 @@ final class StreamWatchers implements AutoCloseable {
             return EtcdErrors.WATCH_RANGE_EMPTY;
         }
         if (request.getStartRevision() < 0) {
-            return GrpcErrors.COMPACTED;
+            return RequestErrors.COMPACTED;
         }
         long requestedId = NewerFields.watchId(request);
         if (requestedId != 0 && watches.containsKey(requestedId)) {
@@ -210,8 +210,8 @@ final class StreamWatchers implements AutoCloseable {
         try {
             counter.add(caller);
             return null;
-        } catch (StatusRuntimeException e) {
-            return e.getStatus().getDescription();
+        } catch (RequestException e) {
+            return e.getMessage();
         }
     }
 
@@ -226,13 +226,13 @@ final class StreamWatchers implements AutoCloseable {
             if (Authorizer.forReads(auth).checkRead(caller, watch.range) instanceof Failure failure) {
                 if (failure == Failure.UNAUTHENTICATED) {
                     // Clients continue all watchers on a new stream, which then has a user.
-                    call.fail(GrpcErrors.revoked(failure));
+                    call.fail(RequestErrors.revoked(failure));
                     return;
                 }
                 watches.remove(watch.id);
                 close(watch);
                 call.send(responses.canceled(watch.id, member.watches().revision()).toBuilder()
-                        .setCancelReason(EtcdErrors.goErrorText(GrpcErrors.of(failure)))
+                        .setCancelReason(EtcdErrors.goErrorText(RequestErrors.of(failure)))
                         .build());
             }
         }

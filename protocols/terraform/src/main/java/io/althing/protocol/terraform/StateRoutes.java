@@ -15,14 +15,13 @@ import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpStream;
-import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.HttpStatus;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
 import io.althing.store.cluster.RequestOrigin;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.Unpooled;
@@ -99,10 +98,9 @@ final class StateRoutes implements Protocol {
             handler.apply(new Call(exchange, caller.withOrigin(origin), name, isHead))
                     .whenComplete((_, failure) -> {
                         if (failure != null) {
-                            Status.Code code =
-                                    GrpcErrors.of(failure).getStatus().getCode();
+                            ErrorKind code = RequestErrors.of(failure).kind();
                             exchange.respond(
-                                    code == Status.Code.FAILED_PRECONDITION ? CONFLICT : HttpStatus.of(code),
+                                    code == ErrorKind.FAILED_PRECONDITION ? CONFLICT : code.httpStatus(),
                                     text(failure) + "\n");
                         }
                     });
@@ -110,7 +108,7 @@ final class StateRoutes implements Protocol {
     }
 
     private static String text(Throwable failure) {
-        return GrpcErrors.plainText(GrpcErrors.of(failure)).replaceFirst("^althing: ", "");
+        return RequestErrors.plainText(RequestErrors.of(failure)).replaceFirst("^althing: ", "");
     }
 
     private CompletableFuture<?> read(Call call) {
@@ -162,8 +160,8 @@ final class StateRoutes implements Protocol {
                 .thenCompose(_ -> store.write(call.caller, call.name, body.readableBytes(), checked, lockId))
                 .whenComplete((_, _) -> body.release())
                 .thenRun(() -> call.exchange.respond(200, ""))
-                .exceptionallyCompose(failure -> GrpcErrors.hasReason(failure, StackRefusal.STATE_LOCKED)
-                                || GrpcErrors.hasReason(failure, StackRefusal.LOCK_LOST)
+                .exceptionallyCompose(failure -> RequestErrors.hasReason(failure, StackRefusal.STATE_LOCKED)
+                                || RequestErrors.hasReason(failure, StackRefusal.LOCK_LOST)
                         ? nameHolder(call, LOCKED, failure)
                         : CompletableFuture.failedFuture(failure));
     }
@@ -171,7 +169,7 @@ final class StateRoutes implements Protocol {
     /// Responds with the lock that is held; without one, the failure stays.
     private CompletableFuture<Void> nameHolder(Call call, int status, Throwable failure) {
         return store.holder(call.caller, call.name).thenAccept(found -> {
-            var holder = found.orElseThrow(() -> GrpcErrors.of(failure));
+            var holder = found.orElseThrow(() -> RequestErrors.of(failure));
             call.exchange.respondJson(
                     status, describe(holder.client()).toJson(call.name, holder.sinceMillis(), text(failure)));
         });
@@ -200,7 +198,7 @@ final class StateRoutes implements Protocol {
         return store.change(call.caller, call.name, lock)
                 .thenAccept(result -> respond(call, (StackResult.Locked) result))
                 .exceptionallyCompose(failure -> {
-                    if (!GrpcErrors.hasReason(failure, StackRefusal.APPLY_INTERRUPTED)) {
+                    if (!RequestErrors.hasReason(failure, StackRefusal.APPLY_INTERRUPTED)) {
                         return CompletableFuture.failedFuture(failure);
                     }
                     // The id is the only part of the response that all clients print.
@@ -236,11 +234,11 @@ final class StateRoutes implements Protocol {
         return store.change(call.caller, call.name, change)
                 .thenRun(() -> call.exchange.respond(200, ""))
                 .exceptionallyCompose(failure -> {
-                    if (GrpcErrors.hasReason(failure, Refusal.Kind.NOT_FOUND)) {
+                    if (RequestErrors.hasReason(failure, Refusal.Kind.NOT_FOUND)) {
                         call.exchange.respond(200, text(failure) + "\n");
                         return CompletableFuture.completedFuture(null);
                     }
-                    return GrpcErrors.hasReason(failure, StackRefusal.STATE_LOCKED)
+                    return RequestErrors.hasReason(failure, StackRefusal.STATE_LOCKED)
                             ? nameHolder(call, statusIfLocked, failure)
                             : CompletableFuture.failedFuture(failure);
                 });

@@ -8,11 +8,11 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.JsonRoute;
 import io.althing.platform.nativeapi.NativeModule;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.etcd.gateway.EtcdRoutes;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ class JsonGatewayFuzzTest {
         JsonRoute route = ROUTES.get(Math.floorMod(body.hashCode(), ROUTES.size()));
         try {
             JsonGateway.requests(route, body);
-        } catch (JsonParseException | InvalidProtocolBufferException | StatusRuntimeException _) {
+        } catch (JsonParseException | InvalidProtocolBufferException | RequestException _) {
             // The response is 400 with a reason.
         }
     }

@@ -15,6 +15,7 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
@@ -23,7 +24,6 @@ import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.Subscription;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +35,7 @@ import java.util.function.LongConsumer;
 
 /// Reads, changes and follows the configuration on behalf of callers. Any thread; no method blocks.
 ///
-/// A future that fails has a [io.grpc.StatusRuntimeException]. Its code is the kind of the error, its text
+/// A future that fails has a [RequestException]. Its code is the kind of the error, its text
 /// says what to do, and its reason for programs is a [ConfigRefusal]. Protocols without gRPC
 /// translate it.
 public final class ConfigAccess {
@@ -133,7 +133,7 @@ public final class ConfigAccess {
     /// Reads drafts, settings, histories and so on, linearizably.
     ///
     /// @param permission that the caller needs to read the namespace
-    /// @param read may throw a [io.grpc.StatusRuntimeException]
+    /// @param read may throw a [RequestException]
     public <T> CompletableFuture<T> query(
             Caller caller, ConfigPermission permission, NamespaceId namespace, Function<ConfigReader, T> read) {
         return state.read(caller, ReadPermission.of(permission.key(namespace)), read.compose(ConfigReader::new));
@@ -150,7 +150,7 @@ public final class ConfigAccess {
         return state.mayRead(caller, ReadPermission.of(permission.key(namespace)));
     }
 
-    /// @throws StatusRuntimeException unless a caller has the permission to release a namespace now
+    /// @throws RequestException unless a caller has the permission to release a namespace now
     public void requireRelease(Caller caller, NamespaceId namespace) {
         state.require(caller, ReadPermission.toWrite(ConfigPermission.RELEASES.key(namespace)));
     }
@@ -203,7 +203,7 @@ public final class ConfigAccess {
             ConfigClient client,
             long knownRevision,
             LongConsumer changed,
-            Consumer<StatusRuntimeException> onEnd) {
+            Consumer<RequestException> onEnd) {
         return state.observe(
                 caller,
                 ReadPermission.of(ConfigPermission.RELEASES.key(namespace)),
@@ -221,7 +221,7 @@ public final class ConfigAccess {
                     }
 
                     @Override
-                    public void ended(StatusRuntimeException error) {
+                    public void ended(RequestException error) {
                         onEnd.accept(error);
                     }
                 });

@@ -12,8 +12,9 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.expansion.CallMemory;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.ReadQueue;
@@ -21,7 +22,6 @@ import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.Status;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -88,9 +88,9 @@ final class ConfigWrites {
         return state.read(caller, mayWrite, consistency, KeyspaceView::revision)
                 .thenCompose(_ -> prepareInTurn(caller, request, bytes))
                 .exceptionallyCompose(
-                        error -> attempt < ATTEMPTS && GrpcErrors.hasReason(error, ConfigRefusal.NOT_CHECKED)
+                        error -> attempt < ATTEMPTS && RequestErrors.hasReason(error, ConfigRefusal.NOT_CHECKED)
                                 ? attempt(caller, mayWrite, request, bytes, attempt + 1)
-                                : CompletableFuture.failedFuture(GrpcErrors.of(error)));
+                                : CompletableFuture.failedFuture(RequestErrors.of(error)));
     }
 
     private CompletableFuture<Long> prepareInTurn(Caller caller, ConfigRequest request, long bytes) {
@@ -115,12 +115,11 @@ final class ConfigWrites {
                 ConfigRequest.ofMember(withoutKey.stream().map(this::firstKey).toList());
         return send(ControllerContext.MEMBER, addKeys).handle((_, error) -> {
             // Another member may add one at the same time. Either way there is one then.
-            if (error != null && !GrpcErrors.hasReason(error, ConfigRefusal.CHANGED)) {
-                throw GrpcErrors.of(error);
+            if (error != null && !RequestErrors.hasReason(error, ConfigRefusal.CHANGED)) {
+                throw RequestErrors.of(error);
             }
-            throw GrpcErrors.withReason(
-                    Status.ABORTED.withDescription("the configuration has changed: try again"),
-                    ConfigRefusal.NOT_CHECKED.name());
+            throw RequestErrors.withReason(
+                    ErrorKind.ABORTED, "the configuration has changed: try again", ConfigRefusal.NOT_CHECKED.name());
         });
     }
 

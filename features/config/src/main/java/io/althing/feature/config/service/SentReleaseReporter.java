@@ -5,7 +5,7 @@ import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.ConfigRequest;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import java.util.concurrent.CompletionStage;
@@ -47,7 +47,7 @@ public final class SentReleaseReporter implements Controller {
         });
         return context.write(ConfigModule.MACHINE, ConfigRequest.ofMember(sent.take(lease)))
                 .whenComplete((_, failure) -> {
-                    if (failure != null && GrpcErrors.hasReason(failure, ConfigRefusal.NO_SUCH_LEASE)) {
+                    if (failure != null && RequestErrors.hasReason(failure, ConfigRefusal.NO_SUCH_LEASE)) {
                         forgetLease();
                     }
                 })
@@ -67,7 +67,7 @@ public final class SentReleaseReporter implements Controller {
         return context.<CommandResult>ask(reply -> context.member().write(grant, reply))
                 .thenApply(result -> {
                     if (result instanceof CommandResult.Failed failed) {
-                        throw GrpcErrors.of(failed.failure());
+                        throw RequestErrors.of(failed.failure());
                     }
                     lease = id;
                     context.schedule(periods.reportLeaseUsed().toMillis(), this::forgetLease);

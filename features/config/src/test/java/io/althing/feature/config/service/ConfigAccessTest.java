@@ -19,13 +19,12 @@ import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.feature.RunningFeature;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -68,11 +67,11 @@ class ConfigAccessTest {
         return future.get(SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    private static StatusRuntimeException error(CompletableFuture<?> future) throws Exception {
+    private static RequestException error(CompletableFuture<?> future) throws Exception {
         try {
             throw new AssertionError("no error, but " + get(future));
         } catch (ExecutionException e) {
-            return (StatusRuntimeException) e.getCause();
+            return (RequestException) e.getCause();
         }
     }
 
@@ -89,8 +88,8 @@ class ConfigAccessTest {
     @Test
     void aReleaseIsReadAndAMissingOneIsAnError() throws Exception {
         var error = error(read(0));
-        assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.NOT_FOUND);
-        assertThat(GrpcErrors.reason(error)).isEqualTo(ConfigRefusal.NO_SUCH_RELEASE.name());
+        assertThat(error.kind()).isEqualTo(ErrorKind.NOT_FOUND);
+        assertThat(error.reason()).isEqualTo(ConfigRefusal.NO_SUCH_RELEASE.name());
         long revision = publish(ORDERS, "a=1");
         assertThat(get(read(0)).file().text()).isEqualTo("a=1");
         var history = get(access.query(
@@ -106,9 +105,9 @@ class ConfigAccessTest {
         long revision = publish(ORDERS, "a=1");
         member.trouble = Outcome.Reason.NO_LEADER;
         assertThat(get(read(revision)).file().text()).isEqualTo("a=1");
-        assertThat(error(read(revision + 1)).getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(error(read(revision + 1)).kind()).isEqualTo(ErrorKind.UNAVAILABLE);
         member.isCaughtUp = false;
-        assertThat(error(read(revision)).getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+        assertThat(error(read(revision)).kind()).isEqualTo(ErrorKind.UNAVAILABLE);
     }
 
     @Test
@@ -201,7 +200,8 @@ class ConfigAccessTest {
         get(write(new ConfigOperation.PutSettings(ORDERS, settings, 0)));
         publish(ORDERS, "port=1");
         var wrong = new NamespaceFile(FileFormat.PROPERTIES, "port=many");
-        assertThat(GrpcErrors.reason(error(write(new ConfigOperation.Publish(ORDERS, wrong, -1, 0)))))
+        assertThat(error(write(new ConfigOperation.Publish(ORDERS, wrong, -1, 0)))
+                        .reason())
                 .isEqualTo(ConfigRefusal.NOT_VALID.name());
         long draft = get(write(new ConfigOperation.SaveDraft(ORDERS, wrong, 0, 0)));
         assertThat(error(write(new ConfigOperation.ReleaseDraft(ORDERS, draft, 0, 0))))

@@ -17,7 +17,8 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
 import io.althing.platform.controller.ControllerSpec;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.auth.RangePermission.Access;
@@ -25,8 +26,6 @@ import io.althing.store.command.AuthChange;
 import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,11 +80,11 @@ class SecretsTest {
         return future.get(60, TimeUnit.SECONDS);
     }
 
-    private static StatusRuntimeException error(CompletableFuture<?> future) throws Exception {
+    private static RequestException error(CompletableFuture<?> future) throws Exception {
         try {
             throw new AssertionError("no error, but " + get(future));
         } catch (ExecutionException e) {
-            return (StatusRuntimeException) e.getCause();
+            return (RequestException) e.getCause();
         }
     }
 
@@ -148,7 +147,7 @@ class SecretsTest {
                 "a={althing-encrypt}\\u12{/althing-encrypt}",
                 "a={althing-encrypt}b{/althing-encrypt}\nc={cipher:1:" + "A".repeat(38) + "}")) {
             var error = error(publish(Caller.ANONYMOUS, ORDERS, text));
-            assertThat(GrpcErrors.reason(error)).as(text).isEqualTo(ConfigRefusal.NOT_VALID.name());
+            assertThat(error.reason()).as(text).isEqualTo(ConfigRefusal.NOT_VALID.name());
         }
         long release = publish("a={althing-encrypt}b{/althing-encrypt}");
         var payments = NamespaceId.of("payments", "application");
@@ -265,7 +264,7 @@ class SecretsTest {
                         "a={althing-encrypt}z{/althing-encrypt}"),
                 access.readChanged(Caller.of("other"), ORDERS, ConfigClient.NONE),
                 access.read(Caller.of("other"), ORDERS, ConfigClient.NONE, 0))) {
-            assertThat(error(denied).getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
+            assertThat(error(denied).kind()).isEqualTo(ErrorKind.PERMISSION_DENIED);
         }
         assertThat(new ConfigReader(member.store().keys(ConfigModule.NUMBER)).namespacesWithDataKeys(null, 9))
                 .containsExactly(ORDERS);

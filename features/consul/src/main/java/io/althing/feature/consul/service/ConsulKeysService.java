@@ -22,8 +22,8 @@ import io.althing.feature.consul.state.KvEntry;
 import io.althing.feature.consul.state.KvOperation;
 import io.althing.feature.consul.state.KvOperation.Verb;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ByteStrings;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.state.Refusal;
@@ -152,7 +152,7 @@ public final class ConsulKeysService extends ConsulKeysGrpc.ConsulKeysImplBase {
         var request = new ConsulRequest.Execute(List.of(operation));
         return state.write(currentCaller(), request, ConsulResponse.class, (response, revision) -> {
             if (response instanceof ConsulResponse.Failed(var errors)) {
-                throw GrpcErrors.of(explain(errors.getFirst().refusal(), operation));
+                throw RequestErrors.of(explain(errors.getFirst().refusal(), operation));
             }
             List<KvEntry> written = ((ConsulResponse.Done) response).results().getFirst();
             return ConsulChangeResponse.newBuilder()

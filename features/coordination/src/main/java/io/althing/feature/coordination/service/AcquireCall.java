@@ -13,7 +13,7 @@ import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.controller.ControllerContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.Revocations;
@@ -116,7 +116,7 @@ final class AcquireCall {
                     new CoordinationRequest.Cancel(acquire.ownerId(), acquire.request(), acquire.resources(), true);
             member.write(CoordinationModule.MACHINE.command(ControllerContext.MEMBER, cancel), _ -> {});
         }
-        call.onError(GrpcErrors.revoked(failure));
+        call.onError(RequestErrors.revoked(failure));
     }
 
     private void onTimeout() {

@@ -27,7 +27,8 @@ import io.althing.feature.coordination.state.ResourceId;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ReadPermission;
@@ -37,7 +38,6 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +105,7 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
                     case Outcome.Answered<Long>(var ttlSeconds)
                     when ttlSeconds > 0 -> UnaryResponses.complete(call, renewed(session, ttlSeconds));
                     case Outcome.Answered<Long>(var _) -> call.onError(sessionLost(session));
-                    case Outcome.Unavailable<Long>(var reason, var _) -> call.onError(GrpcErrors.of(reason));
+                    case Outcome.Unavailable<Long>(var reason, var _) -> call.onError(RequestErrors.of(reason));
                 }
             });
         });
@@ -169,8 +169,8 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
         });
     }
 
-    private static StatusRuntimeException sessionLost(long session) {
-        return GrpcErrors.of(CoordinationReason.SESSION_LOST.because(
+    private static RequestException sessionLost(long session) {
+        return RequestErrors.of(CoordinationReason.SESSION_LOST.because(
                 "session " + Long.toHexString(session) + " has expired or was closed: open another one"));
     }
 }

@@ -5,7 +5,7 @@ import io.althing.feature.coordination.state.CoordinationRequest;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.ReadPermission;
@@ -97,8 +97,8 @@ final class StateWaits {
         Caller caller = AuthenticationInterceptor.currentCaller();
         var permission = ReadPermission.of(name);
         var call = context.waitingCalls().movable(observer, context.member().metrics().conditionWaits);
-        Supplier<Runnable> guard = () ->
-                context.revocations().guard(caller, permission, failure -> call.onError(GrpcErrors.revoked(failure)));
+        Supplier<Runnable> guard = () -> context.revocations()
+                .guard(caller, permission, failure -> call.onError(RequestErrors.revoked(failure)));
         Consumer<A> respond = last -> UnaryResponses.checked(call, () -> {
             access.require(caller, permission);
             call.onNext(last);
@@ -106,7 +106,7 @@ final class StateWaits {
         access.read(caller, permission, keys -> new First<>(response.apply(keys), keys.revision()))
                 .whenComplete((first, failure) -> {
                     if (failure != null) {
-                        call.onError(GrpcErrors.of(failure));
+                        call.onError(RequestErrors.of(failure));
                     } else if (waitMillis == 0 || isReached.test(first.response)) {
                         call.onNext(first.response);
                     } else {

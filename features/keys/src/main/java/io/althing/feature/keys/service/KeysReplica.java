@@ -3,6 +3,7 @@ package io.althing.feature.keys.service;
 import io.althing.api.v1.CommitKeysRequest;
 import io.althing.feature.keys.state.KeyName;
 import io.althing.feature.keys.state.TxId;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.auth.Caller;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /// What the methods need of their member. The simulator has its own. Futures fail with a
-/// [StatusRuntimeException].
+/// [RequestException].
 
 public interface KeysReplica {
     /// Replicates a command. Its result may be a refusal, but no [CommandResult.Failed].

@@ -8,10 +8,10 @@ import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.keys.KeysNetwork;
 import io.althing.client.rpc.Answer;
 import io.althing.client.rpc.RetryMode;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
 import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -87,17 +87,17 @@ final class FaultyKeysNetwork implements KeysNetwork {
                         if (failure == null) {
                             response.complete(value);
                         } else {
-                            response.completeExceptionally(refusal(GrpcErrors.of(failure)));
+                            response.completeExceptionally(refusal(RequestErrors.of(failure)));
                         }
                     }));
         });
     }
 
-    private static AlthingException refusal(StatusRuntimeException error) {
-        String text = String.valueOf(error.getMessage());
-        return switch (error.getStatus().getCode()) {
+    private static AlthingException refusal(RequestException error) {
+        String text = error.toString();
+        return switch (error.kind()) {
             case OUT_OF_RANGE -> new CompactedException(text, 0, error);
-            case ABORTED, FAILED_PRECONDITION -> new RefusedException(text, error, GrpcErrors.reason(error));
+            case ABORTED, FAILED_PRECONDITION -> new RefusedException(text, error, error.reason());
             default -> throw new AssertionError("no correct client gets this error", error);
         };
     }

@@ -8,7 +8,7 @@ import io.althing.feature.keys.state.KeysModule;
 import io.althing.feature.keys.state.KeysOperation;
 import io.althing.feature.keys.state.KeysTables;
 import io.althing.feature.keys.state.TxId;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.Store;
@@ -103,7 +103,7 @@ final class StoreCluster {
 
         private static CompletableFuture<CommandResult> future(CommandResult result) {
             return result instanceof CommandResult.Failed failed
-                    ? CompletableFuture.failedFuture(GrpcErrors.of(failed.failure()))
+                    ? CompletableFuture.failedFuture(RequestErrors.of(failed.failure()))
                     : CompletableFuture.completedFuture(result);
         }
 

@@ -8,7 +8,7 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
-import io.grpc.StatusRuntimeException;
+import io.althing.platform.error.RequestException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -92,7 +92,7 @@ public final class ReconcilerGroup implements Controller {
         each.counts.failures.add(WriteFailures.isRace(failure) ? 0 : 1);
         Throwable cause = WriteFailures.cause(failure);
         if (!(cause instanceof ApiStatusException
-                || cause instanceof StatusRuntimeException
+                || cause instanceof RequestException
                 || cause instanceof TimeoutException)) {
             reportDefect(cause);
         } else if (failures == LOGGED_FAILURE) {

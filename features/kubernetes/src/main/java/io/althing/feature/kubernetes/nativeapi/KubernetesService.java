@@ -31,11 +31,12 @@ import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Comparator;
 import java.util.List;
@@ -92,22 +93,20 @@ public final class KubernetesService extends KubernetesGrpc.KubernetesImplBase {
                     .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                             (failure instanceof CompletionException ? failure.getCause() : failure)
                                             instanceof ApiStatusException refusal
-                                    ? statusOf(refusal)
-                                            .withDescription("althing: " + refusal.getMessage())
-                                            .asRuntimeException()
+                                    ? new RequestException(kindOf(refusal), "althing: " + refusal.getMessage())
                                     : failure));
         });
     }
 
-    private static Status statusOf(ApiStatusException refusal) {
+    private static ErrorKind kindOf(ApiStatusException refusal) {
         return switch (refusal.code()) {
-            case 400 -> Status.INVALID_ARGUMENT;
-            case 401, 403 -> Status.PERMISSION_DENIED;
-            case 404 -> Status.NOT_FOUND;
-            case 410 -> Status.OUT_OF_RANGE;
-            case 429 -> Status.RESOURCE_EXHAUSTED;
-            case 503, 504 -> Status.UNAVAILABLE;
-            default -> Status.FAILED_PRECONDITION;
+            case 400 -> ErrorKind.INVALID_ARGUMENT;
+            case 401, 403 -> ErrorKind.PERMISSION_DENIED;
+            case 404 -> ErrorKind.NOT_FOUND;
+            case 410 -> ErrorKind.OUT_OF_RANGE;
+            case 429 -> ErrorKind.RESOURCE_EXHAUSTED;
+            case 503, 504 -> ErrorKind.UNAVAILABLE;
+            default -> ErrorKind.FAILED_PRECONDITION;
         };
     }
 

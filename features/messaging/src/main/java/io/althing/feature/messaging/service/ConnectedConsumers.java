@@ -4,7 +4,7 @@ import io.althing.feature.messaging.state.MessagingModule;
 import io.althing.feature.messaging.state.MessagingOperation.StopWaiting;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.node.Member;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.Command;
@@ -48,10 +48,10 @@ public final class ConnectedConsumers {
         try {
             command = MessagingModule.MACHINE.command(caller, MessagingRequest.of(request));
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(GrpcErrors.of(e));
+            return CompletableFuture.failedFuture(RequestErrors.of(e));
         }
         return ModuleRequests.send(member, command).whenComplete((_, failure) -> {
-            if (failure != null && MessagingAccess.isTemporary(GrpcErrors.of(failure))) {
+            if (failure != null && MessagingAccess.isTemporary(RequestErrors.of(failure))) {
                 giveBackLater(caller, request);
             }
         });

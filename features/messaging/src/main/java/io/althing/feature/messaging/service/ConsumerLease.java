@@ -3,7 +3,7 @@ package io.althing.feature.messaging.service;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.controller.ControllerContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import java.time.Duration;
@@ -29,7 +29,7 @@ public final class ConsumerLease implements AutoCloseable {
     }
 
     /// Returns the id, after granting the lease if there is none, or if it has expired. Fails with a
-    /// `StatusRuntimeException`.
+    /// `RequestException`.
     public synchronized CompletableFuture<Long> id() {
         if (current == null || current.isCompletedExceptionally()) {
             current = grant();
@@ -45,13 +45,13 @@ public final class ConsumerLease implements AutoCloseable {
         member.write(command, outcome -> {
             switch (outcome) {
                 case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
-                    granted.completeExceptionally(GrpcErrors.of(failure));
+                    granted.completeExceptionally(RequestErrors.of(failure));
                 case Outcome.Answered<CommandResult> _ -> {
                     beginToRenew(id);
                     granted.complete(id);
                 }
                 case Outcome.Unavailable<CommandResult> unavailable ->
-                    granted.completeExceptionally(GrpcErrors.of(unavailable));
+                    granted.completeExceptionally(RequestErrors.of(unavailable));
             }
         });
         return granted;

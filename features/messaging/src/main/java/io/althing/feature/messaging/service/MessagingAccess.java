@@ -13,7 +13,8 @@ import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.node.Member;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
@@ -23,7 +24,6 @@ import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.StatusRuntimeException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Sends and receives messages on behalf of callers. One for each member: all protocols share it. Any
 /// thread; no method blocks.
 ///
-/// A future that fails has a [StatusRuntimeException]. Protocols without gRPC translate it;
-/// [GrpcErrors#reason] returns the reason for programs.
+/// A future that fails has a [RequestException]. Protocols without gRPC translate it;
+/// [RequestException#reason] returns the reason for programs.
 public final class MessagingAccess implements AutoCloseable {
     /// The share of the cluster's quota that messages may fill: the rest is for all other data.
     private static final int QUOTA_PERCENT = 80;
@@ -87,7 +87,7 @@ public final class MessagingAccess implements AutoCloseable {
         try {
             admit(request);
         } catch (RuntimeException e) {
-            return CompletableFuture.failedFuture(GrpcErrors.of(e));
+            return CompletableFuture.failedFuture(RequestErrors.of(e));
         }
         return state.write(caller, request, MessagingResponse.class).thenApply(MessagingResponse::results);
     }
@@ -142,7 +142,7 @@ public final class MessagingAccess implements AutoCloseable {
                 .id()
                 .<@Nullable Delivery>thenCompose(lease -> take(caller, numbered, lease, waitMillis, abandoned)
                         .exceptionallyCompose(failure -> {
-                            if (!NO_SUCH_LEASE.equals(GrpcErrors.reason(GrpcErrors.of(failure)))) {
+                            if (!NO_SUCH_LEASE.equals(RequestErrors.of(failure).reason())) {
                                 return CompletableFuture.failedFuture(failure);
                             }
                             // It expired, as after a long pause of this process.
@@ -160,8 +160,8 @@ public final class MessagingAccess implements AutoCloseable {
     }
 
     /// Whether a request that failed with this error can succeed when it is repeated.
-    public static boolean isTemporary(StatusRuntimeException error) {
-        return switch (error.getStatus().getCode()) {
+    public static boolean isTemporary(RequestException error) {
+        return switch (error.kind()) {
             case UNAVAILABLE, RESOURCE_EXHAUSTED -> true;
             default -> false;
         };
@@ -214,7 +214,7 @@ public final class MessagingAccess implements AutoCloseable {
             }
 
             @Override
-            public void ended(StatusRuntimeException error) {
+            public void ended(RequestException error) {
                 call.onError(error);
             }
         };

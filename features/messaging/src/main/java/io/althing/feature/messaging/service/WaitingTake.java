@@ -8,10 +8,10 @@ import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -63,9 +63,9 @@ final class WaitingTake {
     CompletableFuture<@Nullable Delivery> start(long waitMillis, CompletableFuture<?> abandoned) {
         access.send(caller, Taken.class, take).whenComplete((taken, failure) -> {
             if (failure != null) {
-                var error = GrpcErrors.of(failure);
+                var error = RequestErrors.of(failure);
                 call.onError(error);
-                if (error.getStatus().getCode() == Status.Code.UNAVAILABLE && !GrpcErrors.isNotExecuted(error)) {
+                if (error.kind() == ErrorKind.UNAVAILABLE && !error.isNotExecuted()) {
                     // It may have been executed, or will be.
                     access.send(caller, stopWaiting());
                     access.consumers().giveBackLater(caller, stopWaiting());
@@ -125,7 +125,7 @@ final class WaitingTake {
                 if (failure == null) {
                     call.onNext(Optional.empty());
                 } else {
-                    call.onError(GrpcErrors.of(failure));
+                    call.onError(RequestErrors.of(failure));
                 }
             });
         }

@@ -19,7 +19,8 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
 import io.althing.platform.controller.ControllerContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
@@ -31,8 +32,6 @@ import io.althing.store.command.Command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.WorkClass;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -155,7 +154,7 @@ class MessagingAccessTest {
             }
 
             @Override
-            public void ended(StatusRuntimeException error) {
+            public void ended(RequestException error) {
                 reached.completeExceptionally(error);
             }
         };
@@ -206,8 +205,8 @@ class MessagingAccessTest {
         assertThatThrownBy(() -> publish("a", Long.MAX_VALUE))
                 .cause()
                 .isInstanceOfSatisfying(
-                        StatusRuntimeException.class,
-                        error -> assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT))
+                        RequestException.class,
+                        error -> assertThat(error.kind()).isEqualTo(ErrorKind.INVALID_ARGUMENT))
                 .hasMessageContaining("at most a year");
     }
 
@@ -216,8 +215,8 @@ class MessagingAccessTest {
         assertThatThrownBy(() -> send(new MessagingOperation.DeleteTopic("other")))
                 .cause()
                 .isInstanceOfSatisfying(
-                        StatusRuntimeException.class,
-                        error -> assertThat(GrpcErrors.reason(error)).isEqualTo("NO_SUCH_TOPIC"))
+                        RequestException.class,
+                        error -> assertThat(error.reason()).isEqualTo("NO_SUCH_TOPIC"))
                 .hasMessageContaining("ctl topic create other");
     }
 

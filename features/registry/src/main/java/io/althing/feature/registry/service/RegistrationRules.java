@@ -10,12 +10,13 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.MemberCheck;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.AsciiCase;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -94,10 +95,9 @@ public final class RegistrationRules {
                         !instance.id().node().equals(sharedNode) && needsNode(instance, new RegistryView(keys));
                 List<Bytes> missing = missing(registry, caller, instance, needsNode);
                 if (!missing.isEmpty()) {
-                    throw Status.PERMISSION_DENIED
-                            .withDescription(
-                                    "althing: permission denied: this instance needs WRITE for " + missing.getFirst())
-                            .asRuntimeException();
+                    throw new RequestException(
+                            ErrorKind.PERMISSION_DENIED,
+                            "althing: permission denied: this instance needs WRITE for " + missing.getFirst());
                 }
             }
             return true;

@@ -2,11 +2,11 @@ package io.althing.feature.stacks.service;
 
 import io.althing.feature.stacks.state.StackTables.Sealed;
 import io.althing.feature.stacks.state.StackTables.WrappedKey;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.secret.MasterKeys;
 import io.althing.store.data.Bytes;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -148,9 +148,8 @@ public final class StackCipher {
         return cipher;
     }
 
-    private static StatusRuntimeException unavailable(IOException problem) {
-        return GrpcErrors.withReason(
-                Status.UNAVAILABLE.withDescription("the stack cannot be read or written: " + problem.getMessage()),
-                "NO_MASTER_KEY");
+    private static RequestException unavailable(IOException problem) {
+        return RequestErrors.withReason(
+                ErrorKind.UNAVAILABLE, "the stack cannot be read or written: " + problem.getMessage(), "NO_MASTER_KEY");
     }
 }

@@ -19,7 +19,7 @@ import io.althing.feature.stacks.state.StackTables.Sealed;
 import io.althing.feature.stacks.state.StackTables.Version;
 import io.althing.feature.stacks.state.StackTables.WrappedKey;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.ReadQueue;
@@ -88,7 +88,7 @@ public final class StackStore {
         String user = caller.isAnonymous() ? "" : Objects.requireNonNull(caller.user());
         return state.write(caller, new StackOperation.Request(name, user, change), StackResult.class, (result, _) -> {
             if (result instanceof StackResult.WriteRefused(var refusal)) {
-                throw GrpcErrors.of(refusal);
+                throw RequestErrors.of(refusal);
             }
             return result;
         });

@@ -4,7 +4,8 @@ import io.althing.feature.transactions.state.TransactionOperation.ReportCall;
 import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.platform.controller.ControllerContext;
-import io.grpc.Status;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -77,7 +78,7 @@ final class OutcomeWriter {
         batchMax = 1;
         waiting.addAll(batch);
         context.schedule(RETRY_MILLIS, this::write);
-        if (Status.fromThrowable(failure).getCode() != Status.Code.UNAVAILABLE) {
+        if (RequestErrors.kindOf(failure) != ErrorKind.UNAVAILABLE) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "event=transaction_calls_not_reported count={0} first={1} reason=\"{2}\"",

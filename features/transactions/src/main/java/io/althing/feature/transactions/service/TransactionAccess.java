@@ -8,6 +8,7 @@ import io.althing.feature.transactions.state.TransactionsModule;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
@@ -16,7 +17,6 @@ import io.althing.platform.read.StateAccess;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -75,7 +75,7 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
     /// Returns a transaction that the caller may read.
     ///
     /// @throws RefusalException if there is none
-    /// @throws StatusRuntimeException if the permission is missing
+    /// @throws RequestException if the permission is missing
     public Transaction find(TransactionReader reader, Caller caller, String id) {
         var transaction = reader.find(id);
         if (transaction == null) {

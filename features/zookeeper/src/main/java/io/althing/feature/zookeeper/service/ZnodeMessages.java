@@ -12,10 +12,10 @@ import io.althing.feature.zookeeper.state.NodeKind;
 import io.althing.feature.zookeeper.state.NodeStat;
 import io.althing.feature.zookeeper.state.TreeOperation;
 import io.althing.feature.zookeeper.state.ZooKeeperRequest.ImportedNode;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.store.data.Bytes;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -146,7 +146,7 @@ final class ZnodeMessages {
         };
     }
 
-    static StatusRuntimeException invalid(String text) {
-        return Status.INVALID_ARGUMENT.withDescription(text).asRuntimeException();
+    static RequestException invalid(String text) {
+        return new RequestException(ErrorKind.INVALID_ARGUMENT, text);
     }
 }

@@ -26,13 +26,13 @@ import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.feature.zookeeper.state.ZooKeeperResponse;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -181,26 +181,28 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
         return failed.error() == ZooKeeperError.NO_NODE ? path.substring(0, Math.max(1, path.lastIndexOf('/'))) : path;
     }
 
-    static StatusRuntimeException error(ZooKeeperError error, String path) {
-        Status status = switch (error) {
-            case NO_NODE -> Status.NOT_FOUND.withDescription("there is no node " + path);
-            case NODE_EXISTS -> Status.ALREADY_EXISTS.withDescription("the node " + path + " exists already");
-            case BAD_ARGUMENTS -> Status.INVALID_ARGUMENT.withDescription(path + " is not a path that can be written");
-            case INVALID_ACL -> Status.INVALID_ARGUMENT.withDescription("the ACL of " + path + " is not valid");
+    static RequestException error(ZooKeeperError error, String path) {
+        return switch (error) {
+            case NO_NODE -> new RequestException(ErrorKind.NOT_FOUND, "there is no node " + path);
+            case NODE_EXISTS -> new RequestException(ErrorKind.ALREADY_EXISTS, "the node " + path + " exists already");
+            case BAD_ARGUMENTS ->
+                new RequestException(ErrorKind.INVALID_ARGUMENT, path + " is not a path that can be written");
+            case INVALID_ACL ->
+                new RequestException(ErrorKind.INVALID_ARGUMENT, "the ACL of " + path + " is not valid");
             case BAD_VERSION -> refused("the node " + path + " has another version");
             case NOT_EMPTY -> refused("the node " + path + " has children");
             case NO_CHILDREN_FOR_EPHEMERALS ->
                 refused("the parent of " + path + " is ephemeral, so it cannot have children");
             case QUOTA_EXCEEDED -> refused("a quota does not allow the change of " + path);
             case NO_AUTH ->
-                Status.PERMISSION_DENIED.withDescription("an ACL does not allow this for " + path + ": ask root");
+                new RequestException(
+                        ErrorKind.PERMISSION_DENIED, "an ACL does not allow this for " + path + ": ask root");
             case OK, SYSTEM_ERROR, THROTTLED, RUNTIME_INCONSISTENCY, UNIMPLEMENTED, SESSION_EXPIRED, SESSION_MOVED ->
                 refused(path + ": " + error);
         };
-        return status.asRuntimeException();
     }
 
-    private static Status refused(String text) {
-        return Status.FAILED_PRECONDITION.withDescription(text);
+    private static RequestException refused(String text) {
+        return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
     }
 }

@@ -4,6 +4,8 @@ import com.ctrip.framework.apollo.core.signature.Signature;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.Member;
 import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.read.OwnState;
 import io.althing.protocol.apollo.http.ApolloRequest;
@@ -17,8 +19,6 @@ import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
@@ -112,7 +112,7 @@ public final class AccessKeys {
     /// Returns the user on whose behalf an application reads: its own, or that of the connection's
     /// certificate.
     ///
-    /// @throws StatusRuntimeException if authentication is on, and there is neither a valid
+    /// @throws RequestException if authentication is on, and there is neither a valid
     ///     signature nor a certificate
     private Caller caller(ApolloRequest request, String application) {
         AuthState auth = member.store().auth();
@@ -175,7 +175,7 @@ public final class AccessKeys {
                 expected.getBytes(StandardCharsets.UTF_8), signature.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static StatusRuntimeException unauthenticated(String text) {
-        return Status.UNAUTHENTICATED.withDescription(text).asRuntimeException();
+    private static RequestException unauthenticated(String text) {
+        return new RequestException(ErrorKind.UNAUTHENTICATED, text);
     }
 }

@@ -9,6 +9,8 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.apollo.http.ApolloRequest;
@@ -17,7 +19,6 @@ import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -139,10 +140,10 @@ public final class NotificationRoutes {
                     .filter(each -> access.mayRead(caller, ConfigPermission.RELEASES, each.id()))
                     .toList();
             if (readable.isEmpty()) {
-                throw Status.PERMISSION_DENIED
-                        .withDescription("the user may read none of these namespaces: it needs READ for config/"
-                                + interests.getFirst().id().path())
-                        .asRuntimeException();
+                throw new RequestException(
+                        ErrorKind.PERMISSION_DENIED,
+                        "the user may read none of these namespaces: it needs READ for config/"
+                                + interests.getFirst().id().path());
             }
             var changes = new ArrayList<ApolloConfigNotification>();
             for (Interest interest : readable) {

@@ -4,13 +4,12 @@ import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.ResponseBodies;
 import io.althing.platform.endpoint.UrlEncoding;
-import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.HttpStatus;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -61,9 +60,7 @@ public final class ApolloApi {
             boolean isPlain = path.length < 3 || apis.contains(path[1]);
             var found = router.find(http.method().name(), isPlain ? uri.rawPath() : "/" + path[2]);
             if (!(found instanceof HttpRouter.Found<ApolloRoute> match)) {
-                throw Status.NOT_FOUND
-                        .withDescription("there is no call " + http.method() + " " + uri.path())
-                        .asRuntimeException();
+                throw new RequestException(ErrorKind.NOT_FOUND, "there is no call " + http.method() + " " + uri.path());
             }
             var request = new ApolloRequest(
                     http.uri(),
@@ -105,9 +102,8 @@ public final class ApolloApi {
     private static ApolloResponse errorOf(HttpExchange exchange, Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         return switch (cause) {
-            case StatusRuntimeException e
-            when e.getStatus().getCode() != Status.Code.INTERNAL ->
-                error(HttpStatus.of(e.getStatus().getCode()), GrpcErrors.plainText(e));
+            case RequestException e
+            when e.kind() != ErrorKind.INTERNAL -> error(e.kind().httpStatus(), RequestErrors.plainText(e));
             case IllegalArgumentException e -> error(400, String.valueOf(e.getMessage()));
             case CancellationException _ -> error(499, "the client has disconnected");
             default -> {

@@ -7,10 +7,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.Expansion;
 import io.althing.store.data.Bytes;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
@@ -50,7 +50,7 @@ public record ApolloRequest(
 
     /// The body as an object.
     ///
-    /// @throws StatusRuntimeException if it is none
+    /// @throws RequestException if it is none
     public <T> T body(Class<T> type) {
         T value;
         try {
@@ -70,7 +70,7 @@ public record ApolloRequest(
     }
 
     /// @return null for an empty text
-    /// @throws StatusRuntimeException if it is no JSON of this type
+    /// @throws RequestException if it is no JSON of this type
     public static <T> @Nullable T parse(String json, Type type) {
         new Expansion().countJson(json);
         try {
@@ -97,7 +97,7 @@ public record ApolloRequest(
     }
 
     /// The error for a request that is not valid.
-    public static StatusRuntimeException invalid(String text) {
-        return Status.INVALID_ARGUMENT.withDescription(text).asRuntimeException();
+    public static RequestException invalid(String text) {
+        return new RequestException(ErrorKind.INVALID_ARGUMENT, text);
     }
 }

@@ -3,14 +3,15 @@ package io.althing.protocol.apollo.openapi;
 import com.ctrip.framework.apollo.core.ConfigConsts;
 import io.althing.feature.config.state.ConfigPermission;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.client.AccessKeys;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -95,10 +96,9 @@ final class AppRoutes {
                                 && id.cluster().equalsIgnoreCase(request.part(2)))
                         .findFirst()
                         .map(AppRoutes::json)
-                        .orElseThrow(() -> Status.NOT_FOUND
-                                .withDescription(
-                                        "the application has no cluster " + request.part(2) + " in " + environment)
-                                .asRuntimeException()));
+                        .orElseThrow(() -> new RequestException(
+                                ErrorKind.NOT_FOUND,
+                                "the application has no cluster " + request.part(2) + " in " + environment)));
     }
 
     /// Returns the namespaces that the caller may read.
@@ -147,12 +147,10 @@ final class AppRoutes {
         var auth = api.member().store().auth();
         var user = AccessKeys.user(auth, application);
         if (auth.isEnabled() && caller.isAnonymous()) {
-            throw Status.UNAUTHENTICATED
-                    .withDescription("access keys are shown only after a login")
-                    .asRuntimeException();
+            throw new RequestException(ErrorKind.UNAUTHENTICATED, "access keys are shown only after a login");
         }
         if (user == null || !user.name().equals(caller.user())) {
-            GrpcErrors.throwIfFailed(api.member().store().authorizer().checkRoot(caller));
+            RequestErrors.throwIfFailed(api.member().store().authorizer().checkRoot(caller));
         }
         List<String> secrets = new ArrayList<>();
         if (auth.isEnabled() && user != null) {

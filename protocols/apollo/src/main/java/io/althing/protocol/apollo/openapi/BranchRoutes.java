@@ -8,13 +8,14 @@ import io.althing.feature.config.state.model.CanaryRule;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.protocol.apollo.openapi.DraftEditor.Edited;
 import io.althing.protocol.apollo.openapi.OpenApi.Call;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -149,9 +150,7 @@ final class BranchRoutes {
                 call -> read(call).thenCompose(state -> {
                     if (!call.part(0).equalsIgnoreCase(branch(call.id()).cluster())
                             || !state.branch().exists() && !state.isReleased()) {
-                        throw Status.NOT_FOUND
-                                .withDescription("the namespace has no branch " + call.part(0))
-                                .asRuntimeException();
+                        throw new RequestException(ErrorKind.NOT_FOUND, "the namespace has no branch " + call.part(0));
                     }
                     return then.apply(call, state);
                 }));

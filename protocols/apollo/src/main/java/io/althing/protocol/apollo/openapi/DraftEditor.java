@@ -9,7 +9,8 @@ import io.althing.feature.config.state.PropertiesText;
 import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.store.auth.Caller;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +79,7 @@ final class DraftEditor {
 
     /// Changes the file of the draft.
     ///
-    /// @param change may throw a [StatusRuntimeException]
+    /// @param change may throw a [RequestException]
     CompletableFuture<Long> edit(Caller caller, NamespaceId id, UnaryOperator<NamespaceFile> change) {
         return repeat(
                 () -> read(caller, id).thenCompose(edited -> save(caller, id, edited, change.apply(edited.file()))),
@@ -126,7 +127,7 @@ final class DraftEditor {
 
     /// Whether there was another edit or release between the read and the write.
     private static boolean hasMetAnother(Throwable error) {
-        return GrpcErrors.hasReason(error, ConfigRefusal.CHANGED)
-                || GrpcErrors.hasReason(error, ConfigRefusal.OUTDATED_DRAFT);
+        return RequestErrors.hasReason(error, ConfigRefusal.CHANGED)
+                || RequestErrors.hasReason(error, ConfigRefusal.OUTDATED_DRAFT);
     }
 }

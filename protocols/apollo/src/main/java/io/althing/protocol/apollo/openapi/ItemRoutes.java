@@ -1,13 +1,13 @@
 package io.althing.protocol.apollo.openapi;
 
 import io.althing.feature.config.state.model.NamespaceFile;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.protocol.apollo.openapi.OpenApi.Call;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -95,7 +95,7 @@ final class ItemRoutes {
     private static String existing(SortedMap<String, String> items, String key) {
         String value = items.get(key);
         if (value == null) {
-            throw Status.NOT_FOUND.withDescription("there is no item " + key).asRuntimeException();
+            throw new RequestException(ErrorKind.NOT_FOUND, "there is no item " + key);
         }
         return value;
     }
@@ -122,7 +122,7 @@ final class ItemRoutes {
     }
 
     /// @param key of the path; empty for none
-    /// @throws StatusRuntimeException if the body has another one, or no value
+    /// @throws RequestException if the body has another one, or no value
     private static Item item(Call call, String key) {
         var body = call.request().body(Body.class);
         String name = body.key() == null ? key : body.key();

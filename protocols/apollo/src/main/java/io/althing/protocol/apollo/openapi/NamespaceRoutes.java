@@ -8,6 +8,8 @@ import io.althing.feature.config.state.model.FileFormat;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
@@ -15,7 +17,6 @@ import io.althing.protocol.apollo.http.Namespaces;
 import io.althing.protocol.apollo.openapi.DraftEditor.Edited;
 import io.althing.protocol.apollo.openapi.OpenApi.Call;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -74,9 +75,9 @@ final class NamespaceRoutes {
         return api.access().query(call.caller(), ConfigPermission.DRAFT, call.id(), reader -> {
             var edited = Edited.of(reader, call.id());
             if (!edited.exists()) {
-                throw Status.NOT_FOUND
-                        .withDescription("there is no namespace " + call.id().path())
-                        .asRuntimeException();
+                throw new RequestException(
+                        ErrorKind.NOT_FOUND,
+                        "there is no namespace " + call.id().path());
             }
             return ApolloResponse.json(NamespaceJson.of(call.id(), edited.file(), reader.settings(call.id())));
         });

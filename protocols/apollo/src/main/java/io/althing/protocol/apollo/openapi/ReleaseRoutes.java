@@ -6,12 +6,13 @@ import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.apollo.http.ApolloRequest;
 import io.althing.protocol.apollo.http.ApolloResponse;
 import io.althing.protocol.apollo.http.ApolloRoute;
 import io.althing.protocol.apollo.openapi.OpenApi.Call;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -76,10 +77,10 @@ final class ReleaseRoutes {
                                 .toArray(ConfigOperation[]::new))
                 .thenCompose(operations -> {
                     if (operations.length == 0) {
-                        throw Status.NOT_FOUND
-                                .withDescription("no namespace of the environment " + environment
-                                        + " has the current release " + release)
-                                .asRuntimeException();
+                        throw new RequestException(
+                                ErrorKind.NOT_FOUND,
+                                "no namespace of the environment " + environment + " has the current release "
+                                        + release);
                     }
                     return api.access().write(caller, "", operations);
                 })

@@ -3,7 +3,7 @@ package io.althing.protocol.consul.http;
 import com.google.gson.JsonElement;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.endpoint.HttpExchange;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.program.ProgramException;
 import io.althing.platform.read.Consistency;
@@ -271,7 +271,7 @@ public final class ApiCall {
     /// Responds with the error of a read, if there is one.
     void fail(@Nullable Throwable failure) {
         if (failure != null) {
-            respond(ApiErrors.of(GrpcErrors.of(failure)));
+            respond(ApiErrors.of(RequestErrors.of(failure)));
         }
     }
 

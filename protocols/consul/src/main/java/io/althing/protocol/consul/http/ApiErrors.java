@@ -1,11 +1,11 @@
 package io.althing.protocol.consul.http;
 
 import io.althing.node.Outcome;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.ModuleRejection;
-import io.grpc.StatusRuntimeException;
 
 /// Translates failures of the member into Consul's status codes. Its clients repeat requests after
 /// 500 only.
@@ -42,9 +42,9 @@ final class ApiErrors {
     }
 
     /// Translates the error of a read.
-    static ApiException of(StatusRuntimeException error) {
-        String text = GrpcErrors.plainText(error);
-        return switch (error.getStatus().getCode()) {
+    static ApiException of(RequestException error) {
+        String text = RequestErrors.plainText(error);
+        return switch (error.kind()) {
             case UNAVAILABLE -> of(Outcome.Reason.NO_LEADER);
             case RESOURCE_EXHAUSTED -> new ApiException(429, text);
             case UNAUTHENTICATED, PERMISSION_DENIED -> ApiException.permissionDenied();
@@ -56,9 +56,9 @@ final class ApiErrors {
     static ApiException of(Failure failure) {
         return switch (failure) {
             case UNAUTHENTICATED, PERMISSION_DENIED -> ApiException.permissionDenied();
-            case STORED_BYTES_LIMIT -> new ApiException(429, GrpcErrors.STORED_BYTES_LIMIT);
+            case STORED_BYTES_LIMIT -> new ApiException(429, RequestErrors.STORED_BYTES_LIMIT);
             case NO_SPACE -> new ApiException(500, "the database is full: delete data, or raise its quota");
-            case INTERNAL_ERROR -> new ApiException(500, GrpcErrors.APPLY_FAILED);
+            case INTERNAL_ERROR -> new ApiException(500, RequestErrors.APPLY_FAILED);
             case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT, LEASE_FULL -> new ApiException(413, failure.budgetText());
             case ENTRY_FULL -> new ApiException(429, failure.budgetText());
             default -> new ApiException(500, "refused: " + failure);

@@ -9,9 +9,10 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -58,7 +59,7 @@ public final class ConsulAuthenticator {
                     .thenApply(caller -> authentication.require(access, caller, client.meter()));
         }
         return callers.find(access, token, client).exceptionallyCompose(error -> {
-            if (Status.fromThrowable(error).getCode() != Status.Code.UNAUTHENTICATED) {
+            if (RequestErrors.kindOf(error) != ErrorKind.UNAUTHENTICATED) {
                 return CompletableFuture.failedFuture(error);
             }
             // Another member may have acknowledged the token a moment ago.
@@ -67,10 +68,9 @@ public final class ConsulAuthenticator {
             return read.thenApply(outcome -> authentication.require(
                     access,
                     holderOf(token)
-                            .orElseThrow(() -> (outcome instanceof Outcome.Answered<?>
-                                            ? Status.UNAUTHENTICATED
-                                            : Status.UNAVAILABLE)
-                                    .asRuntimeException()),
+                            .orElseThrow(() -> outcome instanceof Outcome.Answered<?>
+                                    ? RequestErrors.invalidToken()
+                                    : RequestErrors.noLeader()),
                     client.meter()));
         });
     }
@@ -86,13 +86,10 @@ public final class ConsulAuthenticator {
     }
 
     private static ApiException errorOf(Throwable error, String token) {
-        return switch (Status.fromThrowable(error).getCode()) {
+        return switch (RequestErrors.kindOf(error)) {
             case UNAVAILABLE -> new ApiException(500, "No cluster leader");
             case RESOURCE_EXHAUSTED ->
-                new ApiException(
-                        429,
-                        String.valueOf(Status.fromThrowable(error).getDescription())
-                                .replaceFirst("^\\w+: ", ""));
+                new ApiException(429, RequestErrors.messageOf(error).replaceFirst("^\\w+: ", ""));
             case PERMISSION_DENIED -> ApiException.permissionDenied();
             default -> token.isEmpty() ? ApiException.permissionDenied() : new ApiException(403, "ACL not found");
         };

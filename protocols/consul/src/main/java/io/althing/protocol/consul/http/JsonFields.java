@@ -9,10 +9,10 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.Expansion;
 import io.althing.platform.settings.GoDuration;
 import io.althing.store.data.Bytes;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.time.Duration;
@@ -68,9 +68,8 @@ public final class JsonFields {
         }
         try {
             new Expansion().countJson(text);
-        } catch (StatusRuntimeException e) {
-            throw ApiException.badRequest(
-                    "Request decode failed: " + e.getStatus().getDescription());
+        } catch (RequestException e) {
+            throw ApiException.badRequest("Request decode failed: " + e.getMessage());
         }
         var reader = new JsonReader(new StringReader(text));
         reader.setStrictness(Strictness.STRICT);

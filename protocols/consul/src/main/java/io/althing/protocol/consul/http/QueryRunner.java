@@ -2,6 +2,8 @@ package io.althing.protocol.consul.http;
 
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
@@ -11,8 +13,6 @@ import io.althing.platform.read.Subscription;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.consul.http.SharedResponses.Shared;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 import java.util.Set;
@@ -114,8 +114,8 @@ public final class QueryRunner {
         }
 
         /// After a change of its permissions the client gets what it may read now, unless its user is deleted.
-        private void ended(WaitingCall<ApiResponse> waiting, StatusRuntimeException error) {
-            if (error.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+        private void ended(WaitingCall<ApiResponse> waiting, RequestException error) {
+            if (error.kind() == ErrorKind.PERMISSION_DENIED) {
                 finish(waiting, call.caller().user() == null ? ReadPermissions.FILTERED : ReadPermission.ANY_USER);
             } else {
                 waiting.onError(error);

@@ -1,7 +1,7 @@
 package io.althing.protocol.etcd.lock;
 
 import io.althing.node.Member;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.Revocations;
 import io.althing.platform.waiting.CallbackExecutor;
@@ -111,7 +111,7 @@ final class ElectionObserver {
                 && revision != 0
                 && member.store().authorizer().checkRead(caller, queueKeys) instanceof Failure failure) {
             stop();
-            out.onError(GrpcErrors.revoked(failure));
+            out.onError(RequestErrors.revoked(failure));
         }
         KeyValue head = order.head();
         if (isOver || head == null || head.equals(lastSent) || !out.isReady()) {

@@ -3,8 +3,8 @@ package io.althing.protocol.etcd.lock;
 import com.google.protobuf.ByteString;
 import io.althing.node.Member;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ByteStrings;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.waiting.WaitingCall;
@@ -144,7 +144,7 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
         try {
             waitingCalls.callbackExecutor().executor().execute(() -> call.hold(this::join));
         } catch (RejectedExecutionException _) {
-            call.onError(GrpcErrors.serverStopped());
+            call.onError(RequestErrors.serverStopped());
         }
     }
 
@@ -167,7 +167,7 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
         if (failure != Failure.UNAUTHENTICATED) {
             leave(entry(), ControllerContext.MEMBER);
         }
-        call.onError(GrpcErrors.revoked(failure));
+        call.onError(RequestErrors.revoked(failure));
     }
 
     private synchronized QueueEntry entry() {
@@ -200,7 +200,7 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
     @Override
     public void onKeyDeleted() {
         Failure failure = permission().check(member.store().authorizer(), caller);
-        call.onError(failure == null ? EtcdErrors.sessionExpired() : GrpcErrors.revoked(failure));
+        call.onError(failure == null ? EtcdErrors.sessionExpired() : RequestErrors.revoked(failure));
     }
 
     /// Leaves the queue, because the client cancelled the call.

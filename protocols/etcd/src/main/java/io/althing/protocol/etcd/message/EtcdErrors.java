@@ -1,7 +1,7 @@
 package io.althing.protocol.etcd.message;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import java.util.Locale;
 
 /// Errors that only etcd's API returns. Codes and texts are those of etcd, because clients match
@@ -17,128 +17,124 @@ public final class EtcdErrors {
 
     private EtcdErrors() {}
 
-    public static StatusRuntimeException emptyKey() {
+    public static RequestException emptyKey() {
         return invalid("etcdserver: key is not provided");
     }
 
-    public static StatusRuntimeException valueProvided() {
+    public static RequestException valueProvided() {
         return invalid("etcdserver: value is provided");
     }
 
-    public static StatusRuntimeException leaseProvided() {
+    public static RequestException leaseProvided() {
         return invalid("etcdserver: lease is provided");
     }
 
-    public static StatusRuntimeException tooManyOperations() {
+    public static RequestException tooManyOperations() {
         return invalid("etcdserver: too many operations in txn request");
     }
 
-    public static StatusRuntimeException duplicateKey() {
+    public static RequestException duplicateKey() {
         return invalid("etcdserver: duplicate key given in txn request");
     }
 
-    public static StatusRuntimeException invalidSortOption() {
+    public static RequestException invalidSortOption() {
         return invalid("etcdserver: invalid sort option");
     }
 
     /// etcd treats a compare of an unknown kind as true. Refusing it is safer.
-    public static StatusRuntimeException invalidCompare() {
+    public static RequestException invalidCompare() {
         return invalid("althing: unknown target or result in a compare: upgrade the server");
     }
 
-    public static StatusRuntimeException cannotStreamSorted() {
-        return error(Status.UNIMPLEMENTED, "RangeStream does not support custom sort orders");
+    public static RequestException cannotStreamSorted() {
+        return new RequestException(ErrorKind.UNIMPLEMENTED, "RangeStream does not support custom sort orders");
     }
 
-    public static StatusRuntimeException cannotStreamFiltered() {
-        return error(Status.UNIMPLEMENTED, "RangeStream does not support revision filters");
+    public static RequestException cannotStreamFiltered() {
+        return new RequestException(ErrorKind.UNIMPLEMENTED, "RangeStream does not support revision filters");
     }
 
-    public static StatusRuntimeException invalidClientApiVersion() {
+    public static RequestException invalidClientApiVersion() {
         return invalid("etcdserver: invalid client api version");
     }
 
     /// Clients reconnect after this code and resume from the last revision that they received.
-    public static StatusRuntimeException watchFailed() {
-        return error(Status.INTERNAL, "althing: the watch stream failed, see the member's log");
+    public static RequestException watchFailed() {
+        return new RequestException(ErrorKind.INTERNAL, "althing: the watch stream failed, see the member's log");
     }
 
     /// Returns an error in the format of Go's gRPC: clients search for it in cancel reasons.
-    public static String goErrorText(StatusRuntimeException error) {
+    public static String goErrorText(RequestException error) {
         StringBuilder code = new StringBuilder();
-        for (String word : error.getStatus().getCode().name().split("_", -1)) {
+        for (String word : error.kind().name().split("_", -1)) {
             code.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
         }
-        return "rpc error: code = " + code + " desc = " + error.getStatus().getDescription();
+        return "rpc error: code = " + code + " desc = " + error.getMessage();
     }
 
     // etcd's lock and election services return no specific codes: clients match on the texts.
 
-    public static StatusRuntimeException sessionExpired() {
-        return error(Status.UNKNOWN, "mutex: session is expired");
+    public static RequestException sessionExpired() {
+        return new RequestException(ErrorKind.UNKNOWN, "mutex: session is expired");
     }
 
-    public static StatusRuntimeException notElectionLeader() {
-        return error(Status.UNKNOWN, "election: not leader");
+    public static RequestException notElectionLeader() {
+        return new RequestException(ErrorKind.UNKNOWN, "election: not leader");
     }
 
-    public static StatusRuntimeException noElectionLeader() {
-        return error(Status.UNKNOWN, "election: no leader");
+    public static RequestException noElectionLeader() {
+        return new RequestException(ErrorKind.UNKNOWN, "election: no leader");
     }
 
-    public static StatusRuntimeException leaderFieldMissing() {
-        return error(Status.UNKNOWN, "\"leader\" field must be provided");
+    public static RequestException leaderFieldMissing() {
+        return new RequestException(ErrorKind.UNKNOWN, "\"leader\" field must be provided");
     }
 
-    public static StatusRuntimeException notLeader() {
+    public static RequestException notLeader() {
         return failedPrecondition("etcdserver: not leader");
     }
 
-    public static StatusRuntimeException downgradeFormat() {
+    public static RequestException downgradeFormat() {
         return invalid("etcdserver: wrong downgrade target version format");
     }
 
-    public static StatusRuntimeException downgradeTarget() {
+    public static RequestException downgradeTarget() {
         return invalid("etcdserver: invalid downgrade target version");
     }
 
-    public static StatusRuntimeException noDowngradeJob() {
+    public static RequestException noDowngradeJob() {
         return failedPrecondition("etcdserver: no inflight downgrade job");
     }
 
-    public static StatusRuntimeException snapshotFailed(Exception cause) {
-        return error(Status.INTERNAL, "althing: cannot create a snapshot: " + cause.getMessage());
+    public static RequestException snapshotFailed(Exception cause) {
+        return new RequestException(ErrorKind.INTERNAL, "althing: cannot create a snapshot: " + cause.getMessage());
     }
 
-    public static StatusRuntimeException badPassword(String reason) {
+    public static RequestException badPassword(String reason) {
         return invalid("althing: " + reason);
     }
 
-    public static StatusRuntimeException emptyRole() {
+    public static RequestException emptyRole() {
         return invalid("etcdserver: role name is empty");
     }
 
-    public static StatusRuntimeException permissionNotGiven() {
+    public static RequestException permissionNotGiven() {
         return invalid("etcdserver: permission not given");
     }
 
-    public static StatusRuntimeException authenticationFailed() {
+    public static RequestException authenticationFailed() {
         return invalid("etcdserver: authentication failed, invalid user ID or password");
     }
 
-    public static StatusRuntimeException authNotEnabled() {
+    public static RequestException authNotEnabled() {
         return failedPrecondition("etcdserver: authentication is not enabled");
     }
 
-    private static StatusRuntimeException invalid(String text) {
-        return error(Status.INVALID_ARGUMENT, text);
+    private static RequestException invalid(String text) {
+        return new RequestException(ErrorKind.INVALID_ARGUMENT, text);
     }
 
-    private static StatusRuntimeException failedPrecondition(String text) {
-        return error(Status.FAILED_PRECONDITION, text);
-    }
-
-    private static StatusRuntimeException error(Status status, String text) {
-        return status.withDescription(text).asRuntimeException();
+    private static RequestException failedPrecondition(String text) {
+        return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
     }
 }

@@ -1,7 +1,7 @@
 package io.althing.protocol.etcd.message;
 
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ByteStrings;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.auth.RangePermission.Access;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -41,11 +41,11 @@ public final class EtcdPermissions {
             case READ -> Access.READ;
             case WRITE -> Access.WRITE;
             case READWRITE -> Access.READ_WRITE;
-            case UNRECOGNIZED -> throw GrpcErrors.invalidAuthManagement();
+            case UNRECOGNIZED -> throw RequestErrors.invalidAuthManagement();
         };
         KeyRange range = EtcdRequests.range(permission.getKey(), permission.getRangeEnd());
         if (permission.getKey().isEmpty() || range.isEmpty()) {
-            throw GrpcErrors.invalidAuthManagement();
+            throw RequestErrors.invalidAuthManagement();
         }
         return new io.althing.store.auth.RangePermission(access, range);
     }

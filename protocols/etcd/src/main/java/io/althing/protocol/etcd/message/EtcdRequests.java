@@ -1,8 +1,8 @@
 package io.althing.protocol.etcd.message;
 
 import com.google.protobuf.ByteString;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ByteStrings;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.store.command.Command;
 import io.althing.store.command.KeyCondition;
 import io.althing.store.command.KeyOperation;
@@ -121,7 +121,7 @@ public final class EtcdRequests {
                         case REQUEST_PUT -> put(request.getRequestPut());
                         case REQUEST_DELETE_RANGE -> delete(request.getRequestDeleteRange());
                         case REQUEST_TXN -> transaction(request.getRequestTxn(), operationsMax);
-                        case REQUEST_NOT_SET -> throw GrpcErrors.keyNotFound();
+                        case REQUEST_NOT_SET -> throw RequestErrors.keyNotFound();
                     });
         }
         return operations;

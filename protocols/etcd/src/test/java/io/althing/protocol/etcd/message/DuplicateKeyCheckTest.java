@@ -3,12 +3,12 @@ package io.althing.protocol.etcd.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.althing.platform.error.RequestException;
 import io.althing.store.command.Command;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.command.RangeQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -120,7 +120,7 @@ class DuplicateKeyCheckTest {
         try {
             DuplicateKeyCheck.check(transaction);
             return true;
-        } catch (StatusRuntimeException e) {
+        } catch (RequestException e) {
             return false;
         }
     }

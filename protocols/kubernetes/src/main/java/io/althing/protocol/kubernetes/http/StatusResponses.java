@@ -3,9 +3,9 @@ package io.althing.protocol.kubernetes.http;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.FieldError;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.store.command.MemoryBudget;
-import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -41,16 +41,16 @@ public final class StatusResponses {
             case CompletionException outer when outer.getCause() != null -> of(outer.getCause());
             case MemoryBudget.Refused _ ->
                 tooManyRequests("the requests in progress use all memory reserved for them: try again later");
-            case RejectedExecutionException _ -> ofPlatform(GrpcErrors.serverStopped());
-            default -> ofPlatform(GrpcErrors.of(failure));
+            case RejectedExecutionException _ -> ofPlatform(RequestErrors.serverStopped());
+            default -> ofPlatform(RequestErrors.of(failure));
         };
     }
 
     /// Clients repeat a request whose response has `Retry-After`, so only one without effect gets
     /// it.
-    private static ApiStatusException ofPlatform(StatusRuntimeException error) {
-        String text = GrpcErrors.plainText(error).replaceFirst("^althing: ", "");
-        return switch (error.getStatus().getCode()) {
+    private static ApiStatusException ofPlatform(RequestException error) {
+        String text = RequestErrors.plainText(error).replaceFirst("^althing: ", "");
+        return switch (error.kind()) {
             case UNAUTHENTICATED -> unauthorized(text + "; `ctl kubeconfig --user NAME` prints a file with a token");
             case PERMISSION_DENIED -> new ApiStatusException(403, "Forbidden", text);
             case RESOURCE_EXHAUSTED ->
@@ -67,8 +67,8 @@ public final class StatusResponses {
         };
     }
 
-    private static ApiStatusException unavailable(StatusRuntimeException error, String text) {
-        if (GrpcErrors.isNotExecuted(error)) {
+    private static ApiStatusException unavailable(RequestException error, String text) {
+        if (error.isNotExecuted()) {
             return new ApiStatusException(503, "ServiceUnavailable", text + ": the request had no effect; try again")
                     .retryAfter(1);
         }

@@ -9,7 +9,7 @@ import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.authentication.TokenCallers;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.kubernetes.http.KubernetesCall;
 import io.althing.protocol.kubernetes.http.StatusResponses;
@@ -106,7 +106,7 @@ public final class RequestUsers {
         var caughtUp = new CompletableFuture<Outcome<?>>();
         member.awaitLinearizable(caughtUp::complete);
         if (caughtUp.join() instanceof Outcome.Unavailable<?>(var reason, var _)) {
-            throw GrpcErrors.of(new Outcome.Unavailable<>(reason, true));
+            throw RequestErrors.of(new Outcome.Unavailable<>(reason, true));
         }
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.node.Outcome;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.command.CommandResult.Failure;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
@@ -17,7 +17,7 @@ class StatusResponsesTest {
     }
 
     private static String shown(Outcome.Reason reason, boolean hadNoEffect) {
-        return shown(GrpcErrors.of(new Outcome.Unavailable<>(reason, hadNoEffect)));
+        return shown(RequestErrors.of(new Outcome.Unavailable<>(reason, hadNoEffect)));
     }
 
     @Test
@@ -30,8 +30,8 @@ class StatusResponsesTest {
 
     @Test
     void aLimitThatWaitingDoesNotLiftIsNoReasonToRetry() {
-        assertThat(shown(GrpcErrors.of(Failure.NO_SPACE))).isEqualTo("403 Forbidden");
-        assertThat(shown(GrpcErrors.of(Failure.STORED_BYTES_LIMIT))).isEqualTo("403 Forbidden");
+        assertThat(shown(RequestErrors.of(Failure.NO_SPACE))).isEqualTo("403 Forbidden");
+        assertThat(shown(RequestErrors.of(Failure.STORED_BYTES_LIMIT))).isEqualTo("403 Forbidden");
         assertThat(shown(Outcome.Reason.TOO_LARGE, true)).isEqualTo("413 RequestEntityTooLarge");
     }
 }

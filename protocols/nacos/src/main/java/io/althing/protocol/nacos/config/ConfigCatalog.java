@@ -8,10 +8,11 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +99,7 @@ public record ConfigCatalog(NacosConfigs configs) {
     private static Release current(ConfigReader reader, NamespaceId id) {
         Release release = reader.release(id, reader.current(id).release());
         if (release == null) {
-            throw Status.NOT_FOUND.withDescription("config data not exist").asRuntimeException();
+            throw new RequestException(ErrorKind.NOT_FOUND, "config data not exist");
         }
         return release;
     }

@@ -6,11 +6,11 @@ import com.alibaba.nacos.api.config.remote.request.ConfigChangeNotifyRequest;
 import com.alibaba.nacos.api.config.remote.response.ConfigChangeBatchListenResponse;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.error.ErrorKind;
 import io.althing.protocol.nacos.connection.ChangeNotifier;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.RequestHandler.Call;
 import io.althing.protocol.nacos.connection.Subscriptions;
-import io.grpc.Status;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +64,7 @@ final class ConfigListeners {
                     follow(call, client, namespace, file, found);
                     return !found.map(NacosConfigFile::md5).orElse("").equals(known);
                 })
-                .exceptionally(error -> NacosConfigs.valueIf(Status.Code.PERMISSION_DENIED, error, false));
+                .exceptionally(error -> NacosConfigs.valueIf(ErrorKind.PERMISSION_DENIED, error, false));
     }
 
     private void follow(

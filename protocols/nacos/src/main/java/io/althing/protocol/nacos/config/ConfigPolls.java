@@ -4,10 +4,11 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,10 +52,10 @@ public final class ConfigPolls {
                 .filter(file -> configs.mayRead(caller, file.id()))
                 .toList();
         if (readable.isEmpty()) {
-            throw Status.PERMISSION_DENIED
-                    .withDescription("the user may read none of these files: it needs READ for config/"
-                            + files.getFirst().id().path())
-                    .asRuntimeException();
+            throw new RequestException(
+                    ErrorKind.PERMISSION_DENIED,
+                    "the user may read none of these files: it needs READ for config/"
+                            + files.getFirst().id().path());
         }
         var result = new CompletableFuture<T>();
         WaitingCall<List<String>> call = context.waitingCalls().of(observer(result, response), metrics, () -> {});
@@ -68,7 +69,8 @@ public final class ConfigPolls {
             // The reads end when the client disconnects, because nothing counts their memory from then on.
             last = last.thenComposeAsync(
                     _ -> result.isDone()
-                            ? CompletableFuture.failedFuture(Status.CANCELLED.asRuntimeException())
+                            ? CompletableFuture.failedFuture(
+                                    new RequestException(ErrorKind.CANCELLED, "the client has disconnected"))
                             : compare(caller, client, file, false),
                     context.watchExecutor());
             reads.add(last);

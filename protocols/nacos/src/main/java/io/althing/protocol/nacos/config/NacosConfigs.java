@@ -11,10 +11,10 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.feature.config.state.model.ReleaseKind;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Optional;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration in Nacos' terms, for its gRPC and its HTTP API. No method blocks; futures fail
-/// with a [StatusRuntimeException].
+/// with a [RequestException].
 public final class NacosConfigs {
     public static final String PUBLIC_TENANT = "public";
 
@@ -138,14 +138,13 @@ public final class NacosConfigs {
     }
 
     private static <T> T valueIfMissing(Throwable error, T value) {
-        return valueIf(Status.Code.NOT_FOUND, error, value);
+        return valueIf(ErrorKind.NOT_FOUND, error, value);
     }
 
     /// Returns the value for an error of this kind, and throws others again.
-    static <T> T valueIf(Status.Code code, Throwable error, T value) {
+    static <T> T valueIf(ErrorKind code, Throwable error, T value) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-        if (cause instanceof StatusRuntimeException refusal
-                && refusal.getStatus().getCode() == code) {
+        if (cause instanceof RequestException refusal && refusal.kind() == code) {
             return value;
         }
         throw cause instanceof RuntimeException known ? known : new CompletionException(cause);
@@ -212,9 +211,8 @@ public final class NacosConfigs {
         return access.read(caller, namespace, ConfigClient.NONE, 0)
                 .thenApply(config -> {
                     if (!NacosConfigFile.md5(config.file().text()).equals(md5)) {
-                        throw Status.FAILED_PRECONDITION
-                                .withDescription("the configuration has another MD5 sum: read it again")
-                                .asRuntimeException();
+                        throw new RequestException(
+                                ErrorKind.FAILED_PRECONDITION, "the configuration has another MD5 sum: read it again");
                     }
                     boolean isInherited = !config.release().namespace().equals(namespace);
                     return isInherited ? 0 : config.release().revision();

@@ -13,6 +13,8 @@ import com.alibaba.nacos.api.remote.response.Response;
 import com.alibaba.nacos.api.remote.response.ServerCheckResponse;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.permission.RouteAccess;
@@ -26,7 +28,6 @@ import io.althing.store.data.Limit;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -220,7 +221,7 @@ public final class GrpcServices {
             }
             return Messages.read(payload, ConnectionSetupRequest.class);
         } catch (IllegalArgumentException e) {
-            throw Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException();
+            throw new RequestException(ErrorKind.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
         }
     }
 

@@ -2,11 +2,11 @@ package io.althing.protocol.nacos.connection;
 
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out on whose behalf a client acts: by the token that it got when it logged in, or by its
@@ -24,14 +24,14 @@ public final class NacosAuthenticator {
 
     /// @param token null or empty for none
     /// @param certificateUser empty for none
-    /// @throws StatusRuntimeException if authentication is on and the route does not admit the client
+    /// @throws RequestException if authentication is on and the route does not admit the client
     public Caller find(RouteAccess access, @Nullable String token, String certificateUser, ClientMeter meter) {
         Caller caller = authentication.caller(token == null || token.isEmpty() ? null : token, certificateUser);
         if (caller.user() == null && !authentication.admits(access, caller)) {
-            throw Status.UNAUTHENTICATED
-                    .withDescription("authentication is on: set the user name and the password of the client, or "
-                            + authentication.howToAdmit())
-                    .asRuntimeException();
+            throw new RequestException(
+                    ErrorKind.UNAUTHENTICATED,
+                    "authentication is on: set the user name and the password of the client, or "
+                            + authentication.howToAdmit());
         }
         return authentication.require(access, caller, meter);
     }

@@ -1,8 +1,8 @@
 package io.althing.protocol.nacos.connection;
 
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -22,7 +22,7 @@ public final class Subscriptions<K> {
     /// Begins a subscription, unless the connection has it.
     ///
     /// @param begin returns what ends it
-    /// @throws io.grpc.StatusRuntimeException if the connection has 10,000 of them
+    /// @throws RequestException if the connection has 10,000 of them
     public synchronized void add(Connection connection, K key, Supplier<Runnable> begin) {
         Map<K, Runnable> known = all.get(connection);
         if (known == null) {
@@ -38,10 +38,10 @@ public final class Subscriptions<K> {
     }
 
     /// The error for a client that wants to follow more than [#MAX].
-    public static StatusRuntimeException tooMany() {
-        return Status.RESOURCE_EXHAUSTED
-                .withDescription("a connection can follow " + MAX + " files or services: use several connections")
-                .asRuntimeException();
+    public static RequestException tooMany() {
+        return new RequestException(
+                ErrorKind.RESOURCE_EXHAUSTED,
+                "a connection can follow " + MAX + " files or services: use several connections");
     }
 
     public synchronized void remove(Connection connection, K key) {

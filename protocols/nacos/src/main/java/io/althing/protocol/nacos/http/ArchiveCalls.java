@@ -5,6 +5,8 @@ import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.ReadQueue;
 import io.althing.protocol.nacos.config.ConfigCatalog;
 import io.althing.protocol.nacos.config.NacosConfigFile;
@@ -12,7 +14,6 @@ import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.config.Publication;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +64,9 @@ final class ArchiveCalls {
 
     private CompletableFuture<NacosHttpResponse> limited(Supplier<CompletableFuture<NacosHttpResponse>> work) {
         if (!running.tryAcquire()) {
-            throw Status.RESOURCE_EXHAUSTED
-                    .withDescription(RUNNING_MAX + " imports or exports are running at this member: try later")
-                    .asRuntimeException();
+            throw new RequestException(
+                    ErrorKind.RESOURCE_EXHAUSTED,
+                    RUNNING_MAX + " imports or exports are running at this member: try later");
         }
         // A client that disconnects cancels the result, whose own action would then not run.
         return CompletableFuture.completedFuture(work)

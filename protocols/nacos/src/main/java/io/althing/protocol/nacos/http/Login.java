@@ -3,7 +3,7 @@ package io.althing.protocol.nacos.http;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.protocol.nacos.connection.NacosAuthenticator;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.User;
@@ -40,7 +40,7 @@ final class Login {
 
     private NacosHttpResponse answer(String name, Outcome<PasswordCheck> outcome) {
         return switch (outcome) {
-            case Outcome.Unavailable<PasswordCheck> unavailable -> throw GrpcErrors.of(unavailable);
+            case Outcome.Unavailable<PasswordCheck> unavailable -> throw RequestErrors.of(unavailable);
             case Outcome.Answered<PasswordCheck>(PasswordCheck check) ->
                 switch (check) {
                     case CORRECT -> {

@@ -3,12 +3,12 @@ package io.althing.protocol.nacos.http;
 import com.alibaba.nacos.api.model.v2.ErrorCode;
 import com.alibaba.nacos.api.model.v2.Result;
 import io.althing.platform.endpoint.ResponseBodies;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.protocol.nacos.wire.NacosError;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
-import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -73,7 +73,7 @@ record NacosHttpResponse(int status, String type, byte[] body, Map<String, Strin
 
     /// @param bodies limits the memory of responses that clients have not received yet
     /// @throws IllegalArgumentException if a header is not valid
-    /// @throws StatusRuntimeException if clients have not received too many large responses yet
+    /// @throws RequestException if clients have not received too many large responses yet
     FullHttpResponse toHttp(ResponseBodies bodies) {
         HttpHeaders all = new DefaultHttpHeaders().set(HttpHeaderNames.CONTENT_TYPE, type);
         headers.forEach(all::set);

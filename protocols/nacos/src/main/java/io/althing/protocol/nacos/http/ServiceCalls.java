@@ -2,10 +2,11 @@ package io.althing.protocol.nacos.http;
 
 import com.alibaba.nacos.api.common.Constants;
 import com.alibaba.nacos.api.naming.pojo.Instance;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.nacos.naming.Naming;
 import io.althing.protocol.nacos.naming.ServiceId;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -104,9 +105,8 @@ record ServiceCalls(Naming naming) {
         ServiceId service = call.service();
         return naming.allInstances(caller, service).thenApply(all -> {
             if (all.isEmpty()) {
-                throw Status.NOT_FOUND
-                        .withDescription("the service has no instance: it exists only while it has one")
-                        .asRuntimeException();
+                throw new RequestException(
+                        ErrorKind.NOT_FOUND, "the service has no instance: it exists only while it has one");
             }
             Map<String, Object> clusters = new TreeMap<>();
             String clusterName = call.version() == 1 ? "name" : "clusterName";

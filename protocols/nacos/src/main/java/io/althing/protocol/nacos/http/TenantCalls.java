@@ -1,11 +1,13 @@
 package io.althing.protocol.nacos.http;
 
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.nacos.config.ConfigCatalog;
 import io.althing.protocol.nacos.config.NacosConfigs;
 import io.althing.protocol.nacos.naming.Naming;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -68,9 +70,8 @@ record TenantCalls(ConfigCatalog catalog, Naming naming) {
         return tenants(caller).thenApply(all -> {
             var tenant = all.get(isPublic(call.tenant()) ? "" : call.tenant());
             if (tenant == null) {
-                throw Status.NOT_FOUND
-                        .withDescription("there is no such namespace, or the user may read nothing of it")
-                        .asRuntimeException();
+                throw new RequestException(
+                        ErrorKind.NOT_FOUND, "there is no such namespace, or the user may read nothing of it");
             }
             return call.respond(fields(call, tenant));
         });
@@ -104,10 +105,9 @@ record TenantCalls(ConfigCatalog catalog, Naming naming) {
         return catalog.nameTenant(caller, checked(id), name, description, isNew)
                 .thenApply(_ -> call.done(true))
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(
-                        isNew && Status.fromThrowable(error).getCode() == Status.Code.FAILED_PRECONDITION
-                                ? Status.ALREADY_EXISTS
-                                        .withDescription("the namespace " + id + " exists already")
-                                        .asRuntimeException()
+                        isNew && RequestErrors.kindOf(error) == ErrorKind.FAILED_PRECONDITION
+                                ? new RequestException(
+                                        ErrorKind.ALREADY_EXISTS, "the namespace " + id + " exists already")
                                 : error));
     }
 

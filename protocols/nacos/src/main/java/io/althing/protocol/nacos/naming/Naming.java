@@ -13,12 +13,13 @@ import io.althing.feature.registry.state.model.ServiceInstance;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +146,8 @@ public final class Naming {
         member.keepAlive(instance.lease(), outcome -> {
             switch (outcome) {
                 case Outcome.Answered<Long>(Long ttlSeconds) -> result.complete(ttlSeconds > 0);
-                case Outcome.Unavailable<Long> unavailable -> result.completeExceptionally(GrpcErrors.of(unavailable));
+                case Outcome.Unavailable<Long> unavailable ->
+                    result.completeExceptionally(RequestErrors.of(unavailable));
             }
         });
         return result;
@@ -175,9 +177,8 @@ public final class Naming {
         var after = Instances.updated(before.definition(), update, isHealthy);
         if (!after.equals(before.definition())) {
             if (before.isOverdue()) {
-                throw Status.FAILED_PRECONDITION
-                        .withDescription("the instance has missed its heartbeats: register it again")
-                        .asRuntimeException();
+                throw new RequestException(
+                        ErrorKind.FAILED_PRECONDITION, "the instance has missed its heartbeats: register it again");
             }
             operations.add(
                     new RegistryOperation.PutInstance(after, before.state(), before.lease(), found.changeRevision()));
@@ -206,9 +207,8 @@ public final class Naming {
 
     private static Registered<ServiceInstance> existing(RegistryView view, ServiceId service, Instance address) {
         return find(view, service, address)
-                .orElseThrow(() -> Status.NOT_FOUND
-                        .withDescription("the service has no instance with this ip, port and clusterName")
-                        .asRuntimeException());
+                .orElseThrow(() -> new RequestException(
+                        ErrorKind.NOT_FOUND, "the service has no instance with this ip, port and clusterName"));
     }
 
     /// Instances of other protocols have other ids, so this compares what Nacos' clients see.

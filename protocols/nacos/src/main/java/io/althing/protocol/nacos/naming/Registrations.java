@@ -8,7 +8,7 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.nacos.connection.Connection;
 import io.althing.protocol.nacos.connection.Subscriptions;
@@ -130,7 +130,7 @@ final class Registrations implements AutoCloseable {
         // The member grants the lease itself, so it must not do that for a client that is refused then.
         var permission = ReadPermission.toWrite(RegistryView.serviceName(service.registryName()));
         if (permission.check(member.store().authorizer(), caller) instanceof Failure failure) {
-            return CompletableFuture.failedFuture(GrpcErrors.of(failure));
+            return CompletableFuture.failedFuture(RequestErrors.of(failure));
         }
         Registrant registrant = known == null ? begin(connection) : known;
         return lease(registrant, caller)

@@ -8,15 +8,15 @@ import io.althing.feature.registry.state.RegistryResponse;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.LeaseRules;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,10 +41,10 @@ final class RegistryWrites {
         member.write(grant.onBehalfOf(caller), outcome -> {
             switch (outcome) {
                 case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
-                    result.completeExceptionally(GrpcErrors.of(failure));
+                    result.completeExceptionally(RequestErrors.of(failure));
                 case Outcome.Answered<CommandResult> _ -> result.complete(grant.id());
                 case Outcome.Unavailable<CommandResult> unavailable ->
-                    result.completeExceptionally(GrpcErrors.of(unavailable));
+                    result.completeExceptionally(RequestErrors.of(unavailable));
             }
         });
         return result;
@@ -88,7 +88,7 @@ final class RegistryWrites {
         };
     }
 
-    private static StatusRuntimeException refusal(String text) {
-        return Status.FAILED_PRECONDITION.withDescription(text).asRuntimeException();
+    private static RequestException refusal(String text) {
+        return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
     }
 }

@@ -1,9 +1,9 @@
 package io.althing.protocol.nacos.wire;
 
 import com.alibaba.nacos.api.exception.NacosException;
-import io.althing.platform.grpc.GrpcErrors;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 
@@ -19,9 +19,9 @@ public record NacosError(int code, String text) {
             cause = cause.getCause();
         }
         return switch (cause) {
-            case StatusRuntimeException refusal
-            when refusal.getStatus().getCode() != Status.Code.INTERNAL ->
-                new NacosError(code(refusal.getStatus().getCode()), GrpcErrors.plainText(refusal));
+            case RequestException refusal
+            when refusal.kind() != ErrorKind.INTERNAL ->
+                new NacosError(code(refusal.kind()), RequestErrors.plainText(refusal));
             case IllegalArgumentException invalid ->
                 new NacosError(NacosException.INVALID_PARAM, String.valueOf(invalid.getMessage()));
             case CancellationException _ -> new NacosError(NacosException.INVALID_PARAM, "the client has disconnected");
@@ -33,7 +33,7 @@ public record NacosError(int code, String text) {
         };
     }
 
-    private static int code(Status.Code code) {
+    private static int code(ErrorKind code) {
         return switch (code) {
             case UNAUTHENTICATED, PERMISSION_DENIED -> NacosException.NO_RIGHT;
             case INVALID_ARGUMENT, OUT_OF_RANGE -> NacosException.INVALID_PARAM;

@@ -13,6 +13,7 @@ import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.usage.WatchCounter;
 import io.althing.protocol.redis.channel.ChannelHub;
@@ -21,7 +22,6 @@ import io.althing.protocol.redis.sentinel.SentinelView;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -149,7 +149,7 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
         for (int counted = 0; counted < added.size(); counted++) {
             try {
                 counter.add(session.caller());
-            } catch (StatusRuntimeException e) {
+            } catch (RequestException e) {
                 IntStream.range(0, counted).forEach(_ -> counter.remove());
                 throw e;
             }

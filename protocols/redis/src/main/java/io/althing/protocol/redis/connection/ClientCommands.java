@@ -12,7 +12,7 @@ import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
 import java.util.Comparator;
 import java.util.List;
@@ -63,7 +63,7 @@ record ClientCommands(RedisSession session) {
 
     private void requireCorrect(Outcome<PasswordCheck> outcome) {
         if (outcome instanceof Outcome.Unavailable<?> unavailable) {
-            throw GrpcErrors.of(unavailable);
+            throw RequestErrors.of(unavailable);
         }
         if (outcome.equals(new Outcome.Answered<>(PasswordCheck.THROTTLED))) {
             throw new CommandException("WRONGPASS too many wrong passwords from this address: wait, and try again");

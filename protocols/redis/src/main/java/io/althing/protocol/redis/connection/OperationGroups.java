@@ -9,7 +9,7 @@ import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.node.WriteSource;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.redis.connection.PlannedReply.Awaited;
@@ -73,7 +73,7 @@ record OperationGroups(RedisEnvironment environment) {
         WriteSource.run(connection, () -> environment.context.member().write(commands, outcome::complete));
         return outcome.thenApply(known -> switch (known) {
             case Outcome.Unavailable<?> unavailable ->
-                Collections.nCopies(group.size(), failed(GrpcErrors.of(unavailable), true));
+                Collections.nCopies(group.size(), failed(RequestErrors.of(unavailable), true));
             case Outcome.Answered<List<CommandResult>>(var results) ->
                 IntStream.range(0, group.size())
                         .mapToObj(i -> replyTo(group.get(i), results.get(i)))
@@ -84,7 +84,7 @@ record OperationGroups(RedisEnvironment environment) {
     private RedisReply replyTo(Awaited awaited, CommandResult result) {
         try {
             return result instanceof CommandResult.Failed(var _, var failure)
-                    ? failed(GrpcErrors.of(failure), true)
+                    ? failed(RequestErrors.of(failure), true)
                     : awaited.reply().apply((RedisResult)
                             ModuleRequests.accepted(((CommandResult.ModuleResult) result).response()));
         } catch (RuntimeException e) {

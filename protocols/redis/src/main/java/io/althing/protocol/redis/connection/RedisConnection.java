@@ -4,7 +4,7 @@ import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.TcpEndpoint;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.redis.connection.PlannedReply.Awaited;
 import io.althing.protocol.redis.wire.RespDecoder;
@@ -209,7 +209,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         isBusy = true;
         future.whenComplete((result, failure) -> execute(() -> {
             if (failure != null) {
-                throw GrpcErrors.of(failure);
+                throw RequestErrors.of(failure);
             }
             isBusy = false;
             then.accept(result);

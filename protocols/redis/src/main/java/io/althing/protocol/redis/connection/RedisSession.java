@@ -16,13 +16,13 @@ import io.althing.feature.redis.state.data.CommandException;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.endpoint.ClientConnection;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.protocol.redis.connection.PlannedReply.Known;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
-import io.grpc.StatusRuntimeException;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -148,7 +148,7 @@ final class RedisSession {
             return plan.get();
         } catch (CommandException e) {
             return new Known(e.reply());
-        } catch (StatusRuntimeException e) {
+        } catch (RequestException e) {
             return new Known(RedisFailures.replyTo(e, false));
         }
     }
@@ -158,7 +158,7 @@ final class RedisSession {
         MemberCommand own = MemberCommand.find(label);
         try {
             check(words, label, own);
-        } catch (CommandException | StatusRuntimeException e) {
+        } catch (CommandException | RequestException e) {
             transaction.spoil();
             throw e;
         }

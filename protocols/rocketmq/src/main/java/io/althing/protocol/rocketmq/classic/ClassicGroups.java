@@ -11,7 +11,7 @@ import io.althing.feature.messaging.state.entry.MessagingTables.QueueKey;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.GroupMember;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.StateAccess;
 import io.althing.protocol.rocketmq.classic.GroupSession.Wanted;
 import io.althing.protocol.rocketmq.remoting.ClassicNames;
@@ -80,7 +80,7 @@ final class ClassicGroups {
         // The session keeps the id, even if the consumer is refused later.
         new OffsetOperation.JoinGroup(group, client, member, 0).validate();
         if (!access.may(call.caller(), ClassicCall.toConsumeAs(group))) {
-            return CompletableFuture.failedFuture(GrpcErrors.of(Failure.PERMISSION_DENIED));
+            return CompletableFuture.failedFuture(RequestErrors.of(Failure.PERMISSION_DENIED));
         }
         GroupSession session = session(call, group, client);
         session.want(wanted);

@@ -16,7 +16,7 @@ import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.node.ClockStatus;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.protocol.rocketmq.remoting.ClassicMessages;
 import io.althing.protocol.rocketmq.remoting.ClassicMessages.Sent;
 import io.althing.protocol.rocketmq.remoting.ClassicNames;
@@ -186,7 +186,7 @@ final class ClassicSends {
                 // The later messages of this connection wait, so they keep their order.
                 access.send(call.caller(), save).join();
             } catch (CompletionException e) {
-                if (!GrpcErrors.hasReason(e, MessagingRefusal.EXISTS)) {
+                if (!RequestErrors.hasReason(e, MessagingRefusal.EXISTS)) {
                     throw e;
                 }
             }

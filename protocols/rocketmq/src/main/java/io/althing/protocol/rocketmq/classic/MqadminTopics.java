@@ -11,7 +11,7 @@ import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.feature.messaging.state.model.QueueState;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.state.Page;
 import io.althing.protocol.rocketmq.remoting.ClassicNames;
@@ -99,7 +99,7 @@ final class MqadminTopics {
     }
 
     static CompletableFuture<RemotingReply> unlessMissing(CompletableFuture<?> deleted, MessagingRefusal missing) {
-        return deleted.handle((_, failure) -> failure == null || GrpcErrors.hasReason(failure, missing)
+        return deleted.handle((_, failure) -> failure == null || RequestErrors.hasReason(failure, missing)
                 ? RemotingReply.OK
                 : RemotingResult.replyTo(failure));
     }

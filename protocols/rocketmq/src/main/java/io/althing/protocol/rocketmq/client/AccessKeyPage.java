@@ -5,10 +5,11 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import io.netty.handler.codec.http.QueryStringDecoder;
 
 /// Shows the secret of a user, on the client port. Only the user itself and root see it.
@@ -38,23 +39,18 @@ public final class AccessKeyPage {
 
     private String secret(Caller caller, String name) {
         if (!member.store().auth().isEnabled()) {
-            throw Status.FAILED_PRECONDITION
-                    .withDescription("authentication is off: clients need no access key")
-                    .asRuntimeException();
+            throw new RequestException(
+                    ErrorKind.FAILED_PRECONDITION, "authentication is off: clients need no access key");
         }
         if (caller.isAnonymous()) {
-            throw Status.UNAUTHENTICATED
-                    .withDescription("secrets are shown only after a login")
-                    .asRuntimeException();
+            throw new RequestException(ErrorKind.UNAUTHENTICATED, "secrets are shown only after a login");
         }
         if (!name.equals(caller.user())) {
-            GrpcErrors.throwIfFailed(member.store().authorizer().checkRoot(caller));
+            RequestErrors.throwIfFailed(member.store().authorizer().checkRoot(caller));
         }
         var user = member.store().auth().user(name);
         if (user == null || !user.hasPassword()) {
-            throw Status.NOT_FOUND
-                    .withDescription("there is no user " + name + " with a password")
-                    .asRuntimeException();
+            throw new RequestException(ErrorKind.NOT_FOUND, "there is no user " + name + " with a password");
         }
         return SigningSecrets.secretOf(user);
     }

@@ -3,6 +3,7 @@ package io.althing.protocol.rocketmq.client;
 import apache.rocketmq.v2.Code;
 import io.althing.node.Member;
 import io.althing.platform.authentication.ClientAuthentication;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.rocketmq.wire.StatusException;
@@ -48,7 +49,7 @@ public final class RocketMqAuthenticator {
     /// The client whose request the current thread handles. To be called within the handler itself.
     ///
     /// @throws StatusException if it has no id, or authentication is on and its signature is not valid
-    /// @throws io.grpc.StatusRuntimeException if its user is above a limit
+    /// @throws RequestException if its user is above a limit
     public ClientCall current() {
         var headers = CallHeaders.current();
         if (headers.clientId().isEmpty()) {

@@ -10,7 +10,7 @@ import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Message;
 import io.althing.feature.messaging.state.model.MessagingNames;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
@@ -104,7 +104,7 @@ public final class ServerSettings {
     public CompletableFuture<ConsumerGroup> group(ClientCall client, String name) {
         var key = MessagingNames.permissionOfGroup(name);
         if (!access.may(client.caller(), ReadPermission.of(key).or(ReadPermission.toWrite(key)))) {
-            return CompletableFuture.failedFuture(GrpcErrors.of(Failure.PERMISSION_DENIED));
+            return CompletableFuture.failedFuture(RequestErrors.of(Failure.PERMISSION_DENIED));
         }
         return access.readOwnState(client.caller(), reader -> Optional.ofNullable(reader.group(name)))
                 .thenCompose(found -> found.map(CompletableFuture::completedFuture)

@@ -18,7 +18,7 @@ import io.althing.feature.messaging.state.MessagingRefusal;
 import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.althing.protocol.rocketmq.wire.StatusException;
@@ -82,7 +82,7 @@ public final class TopicRoutes {
 
     private CompletableFuture<Topic> create(ClientCall client, String name) {
         if (!createsTopics || ConsumerGroup.isDeadLetters(name)) {
-            return CompletableFuture.failedFuture(GrpcErrors.of(MessagingRefusal.noSuchTopic(name)));
+            return CompletableFuture.failedFuture(RequestErrors.of(MessagingRefusal.noSuchTopic(name)));
         }
         var topic = Topic.of(name, TopicType.ANY);
         return access.send(client.caller(), new MessagingOperation.SaveTopic(topic, true))

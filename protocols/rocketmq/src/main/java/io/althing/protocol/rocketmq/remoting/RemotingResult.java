@@ -1,9 +1,9 @@
 package io.althing.protocol.rocketmq.remoting;
 
 import io.althing.feature.messaging.state.MessagingRefusal;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.store.data.Bytes;
-import io.grpc.StatusRuntimeException;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
@@ -59,23 +59,23 @@ public enum RemotingResult {
             case Refused refused -> refused.result.reply(String.valueOf(refused.getMessage()));
             case IllegalArgumentException invalid -> ERROR.reply(String.valueOf(invalid.getMessage()));
             default -> {
-                StatusRuntimeException error = GrpcErrors.of(failure);
-                yield of(error).reply(GrpcErrors.plainText(error));
+                RequestException error = RequestErrors.of(failure);
+                yield of(error).reply(RequestErrors.plainText(error));
             }
         };
     }
 
-    private static RemotingResult of(StatusRuntimeException error) {
-        if (GrpcErrors.hasReason(error, MessagingRefusal.NO_SUCH_TOPIC)) {
+    private static RemotingResult of(RequestException error) {
+        if (RequestErrors.hasReason(error, MessagingRefusal.NO_SUCH_TOPIC)) {
             return NO_TOPIC;
         }
-        if (GrpcErrors.hasReason(error, MessagingRefusal.NO_SUCH_GROUP)) {
+        if (RequestErrors.hasReason(error, MessagingRefusal.NO_SUCH_GROUP)) {
             return NO_GROUP;
         }
-        if (GrpcErrors.hasReason(error, MessagingRefusal.WRONG_TYPE)) {
+        if (RequestErrors.hasReason(error, MessagingRefusal.WRONG_TYPE)) {
             return BAD_MESSAGE;
         }
-        return switch (error.getStatus().getCode()) {
+        return switch (error.kind()) {
             case UNAUTHENTICATED, PERMISSION_DENIED -> FORBIDDEN;
             case RESOURCE_EXHAUSTED -> BUSY;
             case UNAVAILABLE -> UNAVAILABLE;

@@ -1,33 +1,22 @@
 package io.althing.protocol.rocketmq.wire;
 
 import apache.rocketmq.v2.Code;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 
-/// A request that is refused with one of RocketMQ's codes. As an error of gRPC, it passes through a
+/// A request that is refused with one of RocketMQ's codes. As a [RequestException], it passes through a
 /// read of the state, which logs other exceptions as defects.
-public final class StatusException extends StatusRuntimeException {
+public final class StatusException extends RequestException {
     private static final long serialVersionUID = 1;
 
     private final Code code;
 
     public StatusException(Code code, String message) {
-        super(Status.FAILED_PRECONDITION.withDescription(message));
+        super(ErrorKind.FAILED_PRECONDITION, message);
         this.code = code;
-    }
-
-    @Override
-    public String getMessage() {
-        return String.valueOf(getStatus().getDescription());
     }
 
     public Code code() {
         return code;
-    }
-
-    /// Expected: no stack trace.
-    @Override
-    public synchronized Throwable fillInStackTrace() {
-        return this;
     }
 }

@@ -3,9 +3,10 @@ package io.althing.protocol.rocketmq.wire;
 import apache.rocketmq.v2.Code;
 import apache.rocketmq.v2.Status;
 import io.althing.feature.messaging.state.MessagingRefusal;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.store.command.CommandResult.Failure;
-import io.grpc.StatusRuntimeException;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 
@@ -25,8 +26,8 @@ public final class Statuses {
             case CompletionException outer when outer.getCause() != null -> of(outer.getCause());
             case StatusException refused -> of(refused.code(), message(refused));
             // A read of the state wraps what it does not know.
-            case StatusRuntimeException outer when outer.getCause() != null -> of(outer.getCause());
-            case StatusRuntimeException error -> of(code(error), GrpcErrors.plainText(error));
+            case RequestException outer when outer.defect() != null -> of(outer.defect());
+            case RequestException error -> of(code(error), RequestErrors.plainText(error));
             case IllegalArgumentException invalid -> of(Code.BAD_REQUEST, message(invalid));
             case ArithmeticException _ -> of(Code.BAD_REQUEST, "a time is out of range");
             default -> of(Code.INTERNAL_ERROR, failure.toString());
@@ -37,15 +38,15 @@ public final class Statuses {
         return Objects.requireNonNullElse(failure.getMessage(), "");
     }
 
-    private static Code code(StatusRuntimeException error) {
-        String reason = GrpcErrors.reason(error);
+    private static Code code(RequestException error) {
+        String reason = error.reason();
         if (reason.equals(Failure.STORED_BYTES_LIMIT.name())) {
             return Code.TOO_MANY_REQUESTS;
         }
-        if (!reason.isEmpty() && error.getStatus().getCode() != io.grpc.Status.Code.INTERNAL) {
+        if (!reason.isEmpty() && error.kind() != ErrorKind.INTERNAL) {
             return code(MessagingRefusal.valueOf(reason));
         }
-        return switch (error.getStatus().getCode()) {
+        return switch (error.kind()) {
             case UNAUTHENTICATED -> Code.UNAUTHORIZED;
             case PERMISSION_DENIED -> Code.FORBIDDEN;
             case INVALID_ARGUMENT -> Code.BAD_REQUEST;

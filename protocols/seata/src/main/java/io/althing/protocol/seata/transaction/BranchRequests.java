@@ -6,9 +6,10 @@ import io.althing.feature.transactions.state.model.BranchSpec;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.ReadPermission;
 import io.althing.store.data.Bytes;
-import io.grpc.Status;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -98,7 +99,7 @@ final class BranchRequests {
     /// Seata's clients put this text into their exception.
     private static void explainDenial(
             AbstractTransactionResponse response, Throwable failure, String access, BranchRegisterRequest request) {
-        if (Status.fromThrowable(failure).getCode() == Status.Code.PERMISSION_DENIED
+        if (RequestErrors.kindOf(failure) == ErrorKind.PERMISSION_DENIED
                 && !text(request.getLockKey()).isEmpty()) {
             response.setMsg(response.getMsg() + "; row locks need " + access + " for transaction-resource/"
                     + request.getResourceId());

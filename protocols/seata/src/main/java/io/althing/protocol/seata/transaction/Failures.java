@@ -1,9 +1,9 @@
 package io.althing.protocol.seata.transaction;
 
 import io.althing.feature.transactions.state.TransactionRefusal;
-import io.althing.platform.grpc.GrpcErrors;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -29,9 +29,9 @@ final class Failures {
 
     /// Whether the same request can succeed later, as the cluster has no leader or too much to do.
     static boolean isTemporary(Throwable failure) {
-        var code = Status.fromThrowable(failure).getCode();
-        return code == Status.Code.UNAVAILABLE
-                || code == Status.Code.RESOURCE_EXHAUSTED && reason(failure).isEmpty();
+        var code = RequestErrors.kindOf(failure);
+        return code == ErrorKind.UNAVAILABLE
+                || code == ErrorKind.RESOURCE_EXHAUSTED && reason(failure).isEmpty();
     }
 
     /// Whether a response reports a failure for which the protocol has no reason of its own, unlike
@@ -47,7 +47,7 @@ final class Failures {
     }
 
     private static String reason(Throwable failure) {
-        return cause(failure) instanceof StatusRuntimeException error ? GrpcErrors.reason(error) : "";
+        return cause(failure) instanceof RequestException error ? error.reason() : "";
     }
 
     /// @param otherwise the code of failures that have none of their own
@@ -57,9 +57,15 @@ final class Failures {
         response.setTransactionExceptionCode(code(reason(failure), otherwise));
         response.setMsg(
                 isTemporary(failure)
-                        ? GrpcErrors.plainText(failure)
-                        : String.valueOf(cause(failure).getMessage()).replace("INVALID_ARGUMENT: althing: ", ""));
+                        ? RequestErrors.plainText(failure)
+                        : text(cause(failure)).replace("INVALID_ARGUMENT: althing: ", ""));
         return response;
+    }
+
+    private static String text(Throwable failure) {
+        return failure instanceof RequestException error
+                ? error.kind() + ": " + error.getMessage()
+                : String.valueOf(failure.getMessage());
     }
 
     private static TransactionExceptionCode code(String reason, TransactionExceptionCode otherwise) {

@@ -2,7 +2,7 @@ package io.althing.protocol.seata.transaction;
 
 import static io.althing.store.data.Limit.Unit.SECONDS;
 
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.data.Limit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,7 +21,7 @@ record Retries(Executor executor) {
     <T> CompletableFuture<T> whileOverloaded(Supplier<CompletableFuture<T>> attempt) {
         return until(
                 System.nanoTime() + TimeUnit.SECONDS.toNanos(OVERLOADED_SECONDS_MAX),
-                GrpcErrors::isOverloaded,
+                RequestErrors::isOverloaded,
                 attempt);
     }
 

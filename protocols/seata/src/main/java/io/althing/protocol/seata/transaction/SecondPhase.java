@@ -7,10 +7,11 @@ import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerContext;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.waiting.WaitingCall;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -45,10 +46,8 @@ final class SecondPhase {
     /// that for an outcome.
     CompletableFuture<GlobalStatus> await(String xid) {
         return access.read(ControllerContext.MEMBER, Consistency.SERIALIZABLE, reader -> progress(reader, xid))
-                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(Status.UNAVAILABLE
-                        .withDescription("the transaction cannot be read")
-                        .withCause(failure)
-                        .asRuntimeException()))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        new RequestException(ErrorKind.UNAVAILABLE, "the transaction cannot be read")))
                 .thenCompose(first -> first.isFinal()
                         ? CompletableFuture.completedFuture(first.status())
                         : follow(xid, first.status()));

@@ -3,7 +3,7 @@ package io.althing.protocol.seata.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.node.Outcome;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,7 +15,7 @@ class RetriesTest {
     private CompletableFuture<String> failingOnce(Outcome.Reason reason) {
         return new Retries(Runnable::run)
                 .whileOverloaded(() -> attempts.getAndIncrement() == 0
-                        ? CompletableFuture.<String>failedFuture(GrpcErrors.of(reason))
+                        ? CompletableFuture.<String>failedFuture(RequestErrors.of(reason))
                                 .thenApply(text -> text)
                         : CompletableFuture.completedFuture("written"));
     }

@@ -1,12 +1,12 @@
 package io.althing.protocol.zookeeper.connection;
 
 import io.althing.node.metrics.LogThrottle;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.usage.ClientMeter;
 import io.althing.protocol.zookeeper.wire.OpCode;
 import io.althing.protocol.zookeeper.wire.Request;
 import io.althing.protocol.zookeeper.wire.Response;
-import io.grpc.StatusRuntimeException;
 import io.netty.channel.Channel;
 import java.util.List;
 import java.util.Set;
@@ -77,7 +77,7 @@ final class RequestThrottle {
         try {
             meter.admit(credentials.chargedCaller());
             return true;
-        } catch (StatusRuntimeException e) {
+        } catch (RequestException e) {
             logRefusal(e);
             environment.traffic().count(TrafficCounts.Event.CONNECTION_REJECTED, connection.isOpen() ? 1 : 0);
             connection.close();
@@ -86,8 +86,8 @@ final class RequestThrottle {
     }
 
     /// The protocol cannot tell the client why its connection ends.
-    private void logRefusal(StatusRuntimeException refusal) {
-        String reason = GrpcErrors.plainText(refusal);
+    private void logRefusal(RequestException refusal) {
+        String reason = RequestErrors.plainText(refusal);
         synchronized (REFUSALS) {
             if (REFUSALS.admit(reason, System.nanoTime()) >= 0) {
                 LOG.log(

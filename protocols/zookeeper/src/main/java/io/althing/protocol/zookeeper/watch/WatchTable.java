@@ -4,9 +4,9 @@ import io.althing.feature.zookeeper.state.TreeEvent;
 import io.althing.feature.zookeeper.state.TreeEvents;
 import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.node.metrics.LogThrottle;
+import io.althing.platform.error.RequestException;
 import io.althing.protocol.zookeeper.wire.ResponseEncoder;
 import io.althing.store.auth.Caller;
-import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -96,7 +96,7 @@ public final class WatchTable {
         if (before == 0) {
             try {
                 watches.counter.add(caller);
-            } catch (StatusRuntimeException _) {
+            } catch (RequestException _) {
                 return false;
             }
         }

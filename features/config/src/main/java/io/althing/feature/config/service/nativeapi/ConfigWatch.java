@@ -9,7 +9,7 @@ import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
@@ -88,7 +88,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         try {
             accept(request);
         } catch (IllegalArgumentException e) {
-            fail(GrpcErrors.of(e));
+            fail(RequestErrors.of(e));
         }
         readNext();
     }
@@ -147,8 +147,8 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     }
 
     private void received(Watched watched, @Nullable EffectiveConfig config, @Nullable Throwable failure) {
-        if (failure != null && !GrpcErrors.hasReason(failure, ConfigRefusal.NO_SUCH_RELEASE)) {
-            fail(GrpcErrors.of(failure));
+        if (failure != null && !RequestErrors.hasReason(failure, ConfigRefusal.NO_SUCH_RELEASE)) {
+            fail(RequestErrors.of(failure));
             return;
         }
         try {
@@ -161,7 +161,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
             }
         } catch (IllegalArgumentException e) {
             // With the inherited items, the file is too long.
-            fail(GrpcErrors.of(e));
+            fail(RequestErrors.of(e));
         }
         readNext();
     }

@@ -34,7 +34,7 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.node.ClockStatus;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.store.auth.Caller;
@@ -356,7 +356,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
 
     /// Ends the watches before a stop: their clients continue at another member.
     public void drain() {
-        watches.forEach(each -> each.fail(GrpcErrors.serverStopped()));
+        watches.forEach(each -> each.fail(RequestErrors.serverStopped()));
     }
 
     @Override

@@ -12,7 +12,7 @@ import io.althing.feature.config.state.model.ChangeNote;
 import io.althing.feature.config.state.model.Draft;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.Release;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.auth.Caller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -81,7 +81,7 @@ record DraftSaver(ConfigAccess access) {
                     return access.write(caller, request.getReason(), request.getRequest(), List.of(save))
                             .thenApply(DraftSaver::saved)
                             .exceptionallyCompose(
-                                    failure -> attempts > 1 && GrpcErrors.hasReason(failure, ConfigRefusal.CHANGED)
+                                    failure -> attempts > 1 && RequestErrors.hasReason(failure, ConfigRefusal.CHANGED)
                                             ? save(caller, request, attempts - 1)
                                             : CompletableFuture.failedFuture(failure));
                 });

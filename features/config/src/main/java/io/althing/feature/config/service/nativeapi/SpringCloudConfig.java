@@ -12,14 +12,13 @@ import io.althing.platform.authentication.TokenCallers;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.UrlEncoding;
-import io.althing.platform.grpc.GrpcErrors;
-import io.althing.platform.grpc.HttpStatus;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
 import io.althing.platform.program.Steps;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.ArrayList;
@@ -120,7 +119,7 @@ public final class SpringCloudConfig {
                     if (failure == null) {
                         exchange.respondJson(200, body);
                     } else {
-                        fail(exchange, GrpcErrors.of(failure));
+                        fail(exchange, RequestErrors.of(failure));
                     }
                 });
     }
@@ -136,7 +135,7 @@ public final class SpringCloudConfig {
         var reads = namespaces.stream()
                 .map(id -> access.read(caller, id, client, 0)
                         .thenApply(Optional::of)
-                        .exceptionally(failure -> absent(id, GrpcErrors.of(failure))))
+                        .exceptionally(failure -> absent(id, RequestErrors.of(failure))))
                 .toList();
         return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
                 .thenApply(_ ->
@@ -144,10 +143,10 @@ public final class SpringCloudConfig {
     }
 
     /// Not all users may read what all applications share.
-    private static Optional<EffectiveConfig> absent(NamespaceId id, StatusRuntimeException error) {
-        var code = error.getStatus().getCode();
-        boolean isShared = id.application().equals(SHARED) && code == Status.Code.PERMISSION_DENIED;
-        if (code != Status.Code.NOT_FOUND && !isShared) {
+    private static Optional<EffectiveConfig> absent(NamespaceId id, RequestException error) {
+        var code = error.kind();
+        boolean isShared = id.application().equals(SHARED) && code == ErrorKind.PERMISSION_DENIED;
+        if (code != ErrorKind.NOT_FOUND && !isShared) {
             throw error;
         }
         return Optional.empty();
@@ -185,8 +184,7 @@ public final class SpringCloudConfig {
         return environment;
     }
 
-    private static void fail(HttpExchange exchange, StatusRuntimeException error) {
-        exchange.respond(
-                HttpStatus.of(error.getStatus().getCode()), error.getStatus().getDescription() + "\n");
+    private static void fail(HttpExchange exchange, RequestException error) {
+        exchange.respond(error.kind().httpStatus(), error.getMessage() + "\n");
     }
 }

@@ -5,11 +5,11 @@ import io.althing.feature.config.state.model.DataKey;
 import io.althing.feature.config.state.model.NamespaceFile;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.secret.MasterKeys;
 import io.althing.store.data.Bytes;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -102,11 +102,10 @@ public final class Secrets {
     }
 
     /// Returns the error of a request that needed a master key in vain. Another member may have the key.
-    public static StatusRuntimeException unavailable(NamespaceId namespace, IOException problem) {
+    public static RequestException unavailable(NamespaceId namespace, IOException problem) {
         String text =
                 "the secrets of " + namespace.path() + " cannot be encrypted or decrypted: " + problem.getMessage();
-        return GrpcErrors.withReason(
-                Status.UNAVAILABLE.withDescription(text).withCause(problem), ConfigRefusal.NO_MASTER_KEY.name());
+        return RequestErrors.withReason(ErrorKind.UNAVAILABLE, text, ConfigRefusal.NO_MASTER_KEY.name());
     }
 
     /// Whether a text has a mark of a secret that is not encrypted yet.

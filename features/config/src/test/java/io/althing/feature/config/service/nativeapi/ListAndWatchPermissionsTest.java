@@ -16,12 +16,13 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.SoloMember;
 import io.althing.platform.TestOptions;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.command.AuthChange;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -114,7 +115,7 @@ class ListAndWatchPermissionsTest {
                         .build());
         assertThat(call.received.poll(60, TimeUnit.SECONDS)).isInstanceOf(WatchConfigResponse.class);
         apply(new AuthChange.RevokeRole("ann", "reader"));
-        assertThat(call.received.poll(60, TimeUnit.SECONDS)).isEqualTo(Status.Code.PERMISSION_DENIED);
+        assertThat(call.received.poll(60, TimeUnit.SECONDS)).isEqualTo(ErrorKind.PERMISSION_DENIED);
     }
 
     private static final class Call extends ServerCallStreamObserver<WatchConfigResponse> {
@@ -128,12 +129,12 @@ class ListAndWatchPermissionsTest {
 
         @Override
         public void onError(Throwable cause) {
-            received.add(Status.fromThrowable(cause).getCode());
+            received.add(RequestErrors.kindOf(cause));
         }
 
         @Override
         public void onCompleted() {
-            received.add(Status.Code.OK);
+            received.add("completed");
         }
 
         @Override

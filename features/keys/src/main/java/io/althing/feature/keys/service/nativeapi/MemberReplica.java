@@ -15,7 +15,9 @@ import io.althing.feature.messaging.service.nativeapi.CommitCall;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.platform.read.Consistency;
@@ -32,7 +34,6 @@ import io.althing.store.command.RangePageQuery;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -74,9 +75,9 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
             switch (outcome) {
                 case Outcome.Answered<T>(T value)
                 when value instanceof CommandResult.Failed failed ->
-                    result.completeExceptionally(GrpcErrors.of(failed.failure()));
+                    result.completeExceptionally(RequestErrors.of(failed.failure()));
                 case Outcome.Answered<T>(T value) -> result.complete(value);
-                case Outcome.Unavailable<T> unavailable -> result.completeExceptionally(GrpcErrors.of(unavailable));
+                case Outcome.Unavailable<T> unavailable -> result.completeExceptionally(RequestErrors.of(unavailable));
             }
         });
         return result;
@@ -133,11 +134,10 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
     @Override
     public void requireMemory(int heapPercentMax) {
         if (member.store().memoryBytes() > Runtime.getRuntime().maxMemory() / 100 * heapPercentMax) {
-            throw Status.RESOURCE_EXHAUSTED
-                    .withDescription(
-                            "the member's memory is full, and the request had no effect: try again in some minutes,"
-                                    + " run 'ctl shards clean-up', or give the members more heap")
-                    .asRuntimeException();
+            throw new RequestException(
+                    ErrorKind.RESOURCE_EXHAUSTED,
+                    "the member's memory is full, and the request had no effect: try again in some minutes,"
+                            + " run 'ctl shards clean-up', or give the members more heap");
         }
     }
 

@@ -1,9 +1,9 @@
 package io.althing.feature.kubernetes.service.storage;
 
 import io.althing.feature.kubernetes.object.ApiStatusException;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.state.RefusalException;
-import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,17 +34,16 @@ public final class ClusterFailures {
         if (causeOf(failure) instanceof ApiStatusException known) {
             return known;
         }
-        StatusRuntimeException error = causeOf(failure) instanceof RejectedExecutionException
-                ? GrpcErrors.serverStopped()
-                : GrpcErrors.of(failure);
-        String text = GrpcErrors.plainText(error).replaceFirst("^althing: ", "");
-        if (GrpcErrors.isOverloaded(error)) {
+        RequestException error = causeOf(failure) instanceof RejectedExecutionException
+                ? RequestErrors.serverStopped()
+                : RequestErrors.of(failure);
+        String text = RequestErrors.plainText(error).replaceFirst("^althing: ", "");
+        if (RequestErrors.isOverloaded(error)) {
             return new ApiStatusException(429, "TooManyRequests", text).retryAfter(1);
         }
-        return switch (error.getStatus().getCode()) {
+        return switch (error.kind()) {
             // Clients repeat any request that has a time for it, so only one without an effect gets one.
-            case UNAVAILABLE ->
-                GrpcErrors.isNotExecuted(error) ? unavailable(text).retryAfter(1) : unavailable(text);
+            case UNAVAILABLE -> error.isNotExecuted() ? unavailable(text).retryAfter(1) : unavailable(text);
             case FAILED_PRECONDITION -> unavailable(text);
             case RESOURCE_EXHAUSTED -> new ApiStatusException(403, "Forbidden", "exceeded quota: " + text);
             case PERMISSION_DENIED -> new ApiStatusException(403, "Forbidden", text);
@@ -59,7 +58,7 @@ public final class ClusterFailures {
     public static <T> CompletableFuture<T> spelled(StoreLink link, CompletableFuture<T> result) {
         return result.exceptionallyCompose(failure -> {
             Throwable cause = causeOf(failure);
-            boolean isExpected = cause instanceof StatusRuntimeException || cause instanceof RefusalException;
+            boolean isExpected = cause instanceof RequestException || cause instanceof RefusalException;
             return CompletableFuture.failedFuture(isExpected || link.isClient() ? of(cause) : cause);
         });
     }

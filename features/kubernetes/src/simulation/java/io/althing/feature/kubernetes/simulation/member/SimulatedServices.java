@@ -17,7 +17,7 @@ import io.althing.feature.kubernetes.webhook.IgnoredFailures;
 import io.althing.feature.kubernetes.webhook.WebhookTransport;
 import io.althing.node.Outcome;
 import io.althing.platform.controller.ControllerContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
@@ -100,7 +100,7 @@ public final class SimulatedServices implements SimMember.Provider {
             var result = new CompletableFuture<Boolean>();
             execute(() -> member.member().awaitLinearizable(outcome -> {
                 if (outcome instanceof Outcome.Unavailable<StoreView> unavailable) {
-                    result.completeExceptionally(GrpcErrors.of(unavailable));
+                    result.completeExceptionally(RequestErrors.of(unavailable));
                 } else {
                     result.complete(true);
                 }

@@ -18,8 +18,10 @@ import io.althing.feature.tasks.state.TaskModule;
 import io.althing.feature.tasks.state.TaskOperation;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ByteStrings;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.ModuleRequests;
 import io.althing.platform.state.Refusal;
 import io.althing.store.auth.Caller;
@@ -31,8 +33,6 @@ import io.althing.store.command.KeyCondition.Target;
 import io.althing.store.command.KeyOperation;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +76,7 @@ public final class CommitCall {
         member.write(new Command.Batch(commands).onBehalfOf(caller), outcome -> {
             try {
                 response.complete(response(outcome));
-            } catch (StatusRuntimeException e) {
+            } catch (RequestException e) {
                 response.completeExceptionally(e);
             }
         });
@@ -122,27 +122,25 @@ public final class CommitCall {
                 yield CommitResponse.newBuilder().setRevision(batch.revision()).build();
             }
             case Outcome.Answered<CommandResult>(CommandResult.Failed(var _, var failure)) ->
-                throw GrpcErrors.of(failure);
+                throw RequestErrors.of(failure);
             case Outcome.Answered<CommandResult>(var other) ->
-                throw Status.INTERNAL
-                        .withDescription("not the result of a batch: " + other)
-                        .asRuntimeException();
-            case Outcome.Unavailable<CommandResult> unavailable -> throw GrpcErrors.of(unavailable);
+                throw new RequestException(ErrorKind.INTERNAL, "not the result of a batch: " + other);
+            case Outcome.Unavailable<CommandResult> unavailable -> throw RequestErrors.of(unavailable);
         };
     }
 
     /// Returns the error for the result of the command that has refused a batch.
-    public static StatusRuntimeException refusal(CommandResult refused) {
+    public static RequestException refusal(CommandResult refused) {
         return switch (refused) {
-            case CommandResult.Failed(var _, var failure) -> GrpcErrors.of(failure);
+            case CommandResult.Failed(var _, var failure) -> RequestErrors.of(failure);
             case CommandResult.ModuleResult(var _, Refusal(CoordinationReason reason, var message)) ->
-                GrpcErrors.withReason(Status.FAILED_PRECONDITION.withDescription(message), reason.name());
-            case CommandResult.ModuleResult(var _, Refusal refusal) -> GrpcErrors.of(refusal);
+                RequestErrors.withReason(ErrorKind.FAILED_PRECONDITION, message, reason.name());
+            case CommandResult.ModuleResult(var _, Refusal refusal) -> RequestErrors.of(refusal);
             case CommandResult.ModuleResult(var _, var response) -> ModuleRequests.unexpected(response);
             default ->
-                GrpcErrors.withReason(
-                        Status.FAILED_PRECONDITION.withDescription(
-                                "a key has another revision than expected: read it, and try again"),
+                RequestErrors.withReason(
+                        ErrorKind.FAILED_PRECONDITION,
+                        "a key has another revision than expected: read it, and try again",
                         "KEY_CHANGED");
         };
     }

@@ -11,12 +11,12 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.node.Outcome;
 import io.althing.node.WriteSource;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.CallMemory;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -126,7 +126,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             settle(unsettled, request.getSettleList());
             // A program that also sends would get its messages only after all that it has sent.
             WriteSource.runWithoutConnection(this::ready);
-        } catch (IllegalArgumentException | StatusRuntimeException e) {
+        } catch (IllegalArgumentException | RequestException e) {
             fail(e);
         }
     }
@@ -136,7 +136,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         for (Settlement settlement : settlements) {
             if (!batch.fits(settlement)) {
                 if (settlementsUnderWay >= SETTLEMENTS_MAX) {
-                    throw GrpcErrors.of(Outcome.Reason.OVERLOADED);
+                    throw RequestErrors.of(Outcome.Reason.OVERLOADED);
                 }
                 sendUnsettled();
             }
@@ -161,7 +161,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         access.send(caller, settlements).whenComplete((_, failure) -> {
             if (failure == null) {
                 settled();
-            } else if (attempt == SETTLE_ATTEMPTS_MAX || !MessagingAccess.isTemporary(GrpcErrors.of(failure))) {
+            } else if (attempt == SETTLE_ATTEMPTS_MAX || !MessagingAccess.isTemporary(RequestErrors.of(failure))) {
                 fail(failure);
             } else if (!isOver()) {
                 timers.schedule(() -> send(settlements, attempt + 1), SETTLE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
@@ -283,7 +283,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
 
     void fail(Throwable failure) {
         if (end()) {
-            out.onError(GrpcErrors.of(failure));
+            out.onError(RequestErrors.of(failure));
         }
     }
 

@@ -5,8 +5,8 @@ import io.althing.api.v1.FetchResponse;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.expansion.CallMemory;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
 import io.althing.store.data.Limit;
@@ -59,7 +59,7 @@ final class FetchCall {
                 })
                 .whenComplete((found, failure) -> {
                     if (failure != null) {
-                        call.onError(GrpcErrors.of(failure));
+                        call.onError(RequestErrors.of(failure));
                     } else if (found.isEnough() || request.getWaitMillis() <= 0) {
                         respond(found.messages());
                     } else {

@@ -42,7 +42,7 @@ import io.althing.feature.messaging.state.model.Handle;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.metrics.MetricsSource;
@@ -322,7 +322,7 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
 
     /// Ends the streams of consumers before a stop: they continue at another member.
     public void drain() {
-        consumers.forEach(each -> each.fail(GrpcErrors.serverStopped()));
+        consumers.forEach(each -> each.fail(RequestErrors.serverStopped()));
     }
 
     @Override

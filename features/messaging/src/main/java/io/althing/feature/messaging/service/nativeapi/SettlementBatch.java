@@ -5,6 +5,7 @@ import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.model.Handle;
+import io.althing.platform.error.RequestException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,7 +39,7 @@ final class SettlementBatch {
     }
 
     /// @throws IllegalArgumentException if the settlement is invalid; the batch is unchanged then
-    /// @throws io.grpc.StatusRuntimeException likewise, if it has no outcome
+    /// @throws RequestException likewise, if it has no outcome
     void add(Settlement settlement) {
         var kind = new Kind(MessagingMessages.outcome(settlement), settlement.getDelayMillis());
         var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();

@@ -22,7 +22,7 @@ import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.ReadPermission;
@@ -168,7 +168,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
             if (failure == null) {
                 call.onNext(response);
             } else {
-                call.onError(GrpcErrors.of(failure));
+                call.onError(RequestErrors.of(failure));
             }
         }
 

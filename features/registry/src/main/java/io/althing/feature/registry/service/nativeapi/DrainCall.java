@@ -7,6 +7,7 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
@@ -16,7 +17,6 @@ import io.althing.platform.read.StateAccess;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.store.auth.Caller;
 import io.althing.store.module.KeyspaceView;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
@@ -61,7 +61,7 @@ final class DrainCall implements Observer<List<Long>> {
     }
 
     @Override
-    public void ended(StatusRuntimeException error) {
+    public void ended(RequestException error) {
         call.onError(error);
     }
 

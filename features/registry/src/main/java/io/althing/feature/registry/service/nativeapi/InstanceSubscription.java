@@ -9,8 +9,8 @@ import io.althing.feature.registry.state.RegistryView;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.expansion.CallMemory;
-import io.althing.platform.grpc.GrpcErrors;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.ReadPermission;
@@ -291,7 +291,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     /// Ends the call with an error.
     private void fail(Throwable cause) {
         if (end(true)) {
-            out.onError(GrpcErrors.of(cause));
+            out.onError(RequestErrors.of(cause));
         }
     }
 

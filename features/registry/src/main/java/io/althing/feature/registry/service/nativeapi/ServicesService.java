@@ -35,14 +35,14 @@ import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -182,7 +182,7 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
         write(stateChange(id, InstanceState.DRAINING, request.getByOwner()))
                 .thenRun(() -> drainCall.start(caller, request.getWaitMillis()))
                 .exceptionally(failure -> {
-                    drainCall.ended(GrpcErrors.of(failure));
+                    drainCall.ended(RequestErrors.of(failure));
                     return null;
                 });
     }
@@ -211,9 +211,10 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
             RegistryLocation location =
                     RegistryLocation.find(datacenter, Datacenters.of(context).local(), store);
             if (location == null) {
-                throw GrpcErrors.withReason(
-                        Status.NOT_FOUND.withDescription("there is no copy of the services of the data centre "
-                                + datacenter + ": `ctl datacenters` lists those that are followed"),
+                throw RequestErrors.withReason(
+                        ErrorKind.NOT_FOUND,
+                        "there is no copy of the services of the data centre " + datacenter
+                                + ": `ctl datacenters` lists those that are followed",
                         "NO_SUCH_DATACENTER");
             }
             long staleMillis =

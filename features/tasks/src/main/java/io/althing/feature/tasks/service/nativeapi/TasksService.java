@@ -28,6 +28,7 @@ import io.althing.feature.tasks.state.TaskModule;
 import io.althing.feature.tasks.state.TaskOperation;
 import io.althing.feature.tasks.state.TaskTables;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.PageLimit;
 import io.althing.platform.read.Consistency;
@@ -36,7 +37,6 @@ import io.althing.platform.read.Observer;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.StateAccess;
 import io.althing.platform.read.Subscription;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -191,7 +191,7 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
                     }
 
                     @Override
-                    public void ended(StatusRuntimeException error) {
+                    public void ended(RequestException error) {
                         result.completeExceptionally(error);
                     }
                 });

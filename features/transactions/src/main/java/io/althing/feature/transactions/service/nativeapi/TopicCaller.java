@@ -13,7 +13,7 @@ import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.store.StoreView;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
@@ -60,8 +60,8 @@ final class TopicCaller implements ParticipantCaller {
         var publish = new MessagingOperation.Publish(topic, List.of(message), producer(due), 0, 0, account(due));
         return access.send(Caller.of(User.ROOT), Published.class, publish)
                 .thenApply(_ -> CallOutcomes.succeeded(due, "", new byte[0]))
-                .exceptionally(failure -> CallOutcomes.failed(
-                        String.valueOf(GrpcErrors.of(failure).getStatus().getDescription())));
+                .exceptionally(
+                        failure -> CallOutcomes.failed(RequestErrors.of(failure).getMessage()));
     }
 
     /// The message counts as stored bytes of the user who has begun the transaction.

@@ -5,8 +5,9 @@ import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.model.TopicType;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.feature.transactions.state.model.BranchSpec;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -45,11 +46,10 @@ final class TopicTargets {
         if (topic != null
                 && access.mayWrite(caller, name)
                 && !topic.accepts(hasKey ? TopicType.ORDERED : TopicType.NORMAL)) {
-            throw Status.INVALID_ARGUMENT
-                    .withDescription(
-                            "the topic " + name + " does not accept this message " + (hasKey ? "with" : "without")
-                                    + " an order key: change the key or the target; ctl topic list shows its type")
-                    .asRuntimeException();
+            throw new RequestException(
+                    ErrorKind.INVALID_ARGUMENT,
+                    "the topic " + name + " does not accept this message " + (hasKey ? "with" : "without")
+                            + " an order key: change the key or the target; ctl topic list shows its type");
         }
     }
 }

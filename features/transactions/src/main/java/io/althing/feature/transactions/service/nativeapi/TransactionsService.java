@@ -33,7 +33,7 @@ import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.authentication.AuthenticationInterceptor;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.metrics.MetricsSource;
@@ -223,7 +223,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
                     if (failure == null) {
                         waiting.onNext(description);
                     } else {
-                        waiting.onError(GrpcErrors.of(failure));
+                        waiting.onError(RequestErrors.of(failure));
                     }
                 });
         waiting.setTimeout(

@@ -5,10 +5,10 @@ import io.althing.api.v1.ParticipateRequest;
 import io.althing.api.v1.ParticipateResponse;
 import io.althing.feature.transactions.service.CallOutcomes;
 import io.althing.feature.transactions.service.nativeapi.Workers.WorkerCall;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.HashMap;
@@ -98,8 +98,8 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
                 name = request.getParticipant();
                 confirm(admitted);
             }
-        } catch (IllegalArgumentException | StatusRuntimeException e) {
-            fail(GrpcErrors.of(e));
+        } catch (IllegalArgumentException | RequestException e) {
+            fail(RequestErrors.of(e));
             return;
         }
         if (request.getConcurrency() != 0) {
@@ -142,7 +142,7 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
         }
     }
 
-    void fail(StatusRuntimeException error) {
+    void fail(RequestException error) {
         if (end()) {
             out.onError(error);
         }

@@ -11,15 +11,15 @@ import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.Names;
 import io.althing.platform.ProtocolContext;
-import io.althing.platform.grpc.GrpcErrors;
+import io.althing.platform.error.ErrorKind;
+import io.althing.platform.error.RequestErrors;
+import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
 import io.althing.platform.read.Observed;
 import io.althing.platform.read.Observer;
 import io.althing.platform.read.ReadPermission;
 import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayDeque;
@@ -141,8 +141,8 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
     /// Checks that a program may connect here.
     ///
     /// @param onEnd is called when it loses the permission, and before this member stops
-    /// @throws StatusRuntimeException if it may not
-    Subscription admit(Caller caller, String name, Consumer<StatusRuntimeException> onEnd) {
+    /// @throws RequestException if it may not
+    Subscription admit(Caller caller, String name, Consumer<RequestException> onEnd) {
         var permission = ReadPermission.toWrite(TransactionReader.workerKey(Names.check("participant", name)));
         var access = context.access(TransactionsModule.MACHINE);
         access.require(caller, permission);
@@ -165,10 +165,10 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
         }
     }
 
-    private static StatusRuntimeException notLeader() {
-        return GrpcErrors.withReason(
-                Status.FAILED_PRECONDITION.withDescription(
-                        "only the leader makes calls: connect to the member that the trailer althing-leader names"),
+    private static RequestException notLeader() {
+        return RequestErrors.withReason(
+                ErrorKind.FAILED_PRECONDITION,
+                "only the leader makes calls: connect to the member that the trailer althing-leader names",
                 "NOT_LEADER");
     }
 

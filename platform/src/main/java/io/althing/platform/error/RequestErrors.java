@@ -1,0 +1,291 @@
+package io.althing.platform.error;
+
+import io.althing.node.Outcome;
+import io.althing.node.metrics.LogThrottle;
+import io.althing.platform.state.Refusal;
+import io.althing.platform.state.RefusalException;
+import io.althing.store.command.CommandResult.Failure;
+import io.althing.store.data.WorkBudget;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/// Creates the errors that several features and protocols report, and converts other failures into a
+/// [RequestException]. Errors whose message begins with `etcdserver:` have the kind and the text that
+/// etcd uses, because its clients compare both.
+public final class RequestErrors {
+    /// The description of the error for a call without a user while authentication is on.
+    public static final String USER_EMPTY = "etcdserver: user name is empty";
+
+    /// The description of the error for a token that has expired, or that no member has issued.
+    public static final String INVALID_TOKEN = "etcdserver: invalid auth token";
+
+    public static final String STORED_BYTES_LIMIT = "the user would store more than its limit stored-bytes: delete"
+            + " some of its data, or raise the limit with `ctl limit set`";
+
+    public static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
+
+    /// The description of [Failure#INTERNAL_ERROR].
+    public static final String APPLY_FAILED = "the request has failed because of a defect in the server, and has"
+            + " changed nothing: see event=apply_failed in the log of a member";
+
+    private static final System.Logger LOG = System.getLogger(RequestErrors.class.getName());
+
+    /// Guarded by itself.
+    private static final LogThrottle DEFECTS = new LogThrottle();
+
+    private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
+
+    private RequestErrors() {}
+
+    /// @param message for people: what is wrong, and what to do next
+    /// @param reason see [RequestException#reason]
+    public static RequestException withReason(ErrorKind kind, String message, String reason) {
+        return new RequestException(kind, "althing: " + message, reason, false, null);
+    }
+
+    /// Returns the [RequestException] that is this failure or one of its causes, or null if there is none.
+    public static @Nullable RequestException find(@Nullable Throwable failure) {
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof RequestException error) {
+                return error;
+            }
+        }
+        return null;
+    }
+
+    /// Returns the kind of the error that [#find] returns, or `UNKNOWN` if there is none.
+    public static ErrorKind kindOf(Throwable failure) {
+        RequestException error = find(failure);
+        return error == null ? ErrorKind.UNKNOWN : error.kind();
+    }
+
+    /// Returns the text of an error for clients that do not compare it with etcd's.
+    public static String plainText(Throwable failure) {
+        return isOverloaded(failure)
+                ? "too many requests: the member's queue is full, and the request had no effect; try again later"
+                : messageOf(failure).replaceFirst("^etcdserver: ", "");
+    }
+
+    /// Returns the message of the error that [#find] returns, or `UNKNOWN` if there is none.
+    public static String messageOf(Throwable failure) {
+        RequestException error = find(failure);
+        return error == null ? ErrorKind.UNKNOWN.name() : error.getMessage();
+    }
+
+    /// Returns whether a request that failed in this process was refused for a reason.
+    public static boolean hasReason(Throwable failure, Refusal.Reason reason) {
+        return of(failure).reason().equals(reason.name());
+    }
+
+    /// Returns the error of a request that failed in this process. An [IllegalArgumentException] is about
+    /// the request itself.
+    public static RequestException of(Throwable failure) {
+        return switch (failure) {
+            case CompletionException outer when outer.getCause() != null -> of(outer.getCause());
+            case RequestException known -> known;
+            case RefusalException refused -> of(refused.refusal());
+            case IllegalArgumentException invalid ->
+                new RequestException(ErrorKind.INVALID_ARGUMENT, "althing: " + invalid.getMessage());
+            case WorkBudget.Exceeded exceeded -> of(Failure.of(exceeded.excess()));
+            case CancellationException _ -> of(Failure.CANCELLED);
+            default -> defect(failure);
+        };
+    }
+
+    /// The client learns nothing of the cause, so the log has it.
+    private static RequestException defect(Throwable failure) {
+        synchronized (DEFECTS) {
+            if (DEFECTS.admit(failure.getClass().getName(), System.nanoTime()) >= 0) {
+                LOG.log(System.Logger.Level.ERROR, "event=request_defect", failure);
+            }
+        }
+        return new RequestException(
+                ErrorKind.INTERNAL,
+                "althing: the member has failed to serve this request: see request_defect in its log",
+                "",
+                false,
+                failure);
+    }
+
+    public static RequestException of(Refusal refusal) {
+        return withReason(
+                ErrorKind.valueOf(refusal.reason().kind().name()),
+                refusal.message(),
+                refusal.reason().name());
+    }
+
+    public static RequestException keyNotFound() {
+        return invalid("etcdserver: key not found");
+    }
+
+    public static RequestException requestTooLarge() {
+        return invalid("etcdserver: request is too large");
+    }
+
+    public static RequestException leaseTtlTooLarge() {
+        return new RequestException(ErrorKind.OUT_OF_RANGE, "etcdserver: too large lease TTL");
+    }
+
+    public static RequestException tooManyLeases() {
+        return new RequestException(
+                ErrorKind.RESOURCE_EXHAUSTED,
+                "althing: too many leases; revoke some, grant fewer to more keys, or give the members more memory");
+    }
+
+    public static RequestException noLeader() {
+        return new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: no leader");
+    }
+
+    public static RequestException of(Failure failure) {
+        return switch (failure) {
+            case KEY_NOT_FOUND -> keyNotFound();
+            case LEASE_NOT_FOUND -> new RequestException(ErrorKind.NOT_FOUND, "etcdserver: requested lease not found");
+            case LEASE_EXISTS ->
+                new RequestException(ErrorKind.FAILED_PRECONDITION, "etcdserver: lease already exists");
+            case COMPACTED -> new RequestException(ErrorKind.OUT_OF_RANGE, COMPACTED);
+            case FUTURE_REVISION ->
+                new RequestException(
+                        ErrorKind.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
+            case NO_SPACE ->
+                new RequestException(ErrorKind.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded");
+            case STORED_BYTES_LIMIT ->
+                withReason(ErrorKind.RESOURCE_EXHAUSTED, STORED_BYTES_LIMIT, Failure.STORED_BYTES_LIMIT.name());
+            case CORRUPT -> new RequestException(ErrorKind.DATA_LOSS, "etcdserver: corrupt cluster");
+            case UNAUTHENTICATED -> emptyUser();
+            case PERMISSION_DENIED ->
+                new RequestException(ErrorKind.PERMISSION_DENIED, "etcdserver: permission denied");
+            case ROOT_USER_MISSING -> failedPrecondition("etcdserver: root user does not exist");
+            case ROOT_ROLE_NOT_GRANTED -> failedPrecondition("etcdserver: root user does not have root role");
+            case USER_EXISTS -> failedPrecondition("etcdserver: user name already exists");
+            case USER_NOT_FOUND -> failedPrecondition("etcdserver: user name not found");
+            case ROLE_EXISTS -> failedPrecondition("etcdserver: role name already exists");
+            case ROLE_NOT_FOUND -> failedPrecondition("etcdserver: role name not found");
+            case ROLE_NOT_GRANTED -> failedPrecondition("etcdserver: role is not granted to the user");
+            case PERMISSION_NOT_GRANTED -> failedPrecondition("etcdserver: permission is not granted to the role");
+            case ROOT_REQUIRED -> invalidAuthManagement();
+            case MEMBER_NOT_FOUND -> new RequestException(ErrorKind.NOT_FOUND, "etcdserver: member not found");
+            case MEMBER_ID_EXISTS -> failedPrecondition("etcdserver: member ID already exist");
+            case PEER_URLS_EXIST -> failedPrecondition("etcdserver: Peer URLs already exists");
+            case MEMBER_BEING_REPLACED -> failedPrecondition("this member is already being replaced; see member list");
+            case TOO_MANY_LEARNERS -> failedPrecondition("etcdserver: too many learner members in cluster");
+            case RESPONSE_TOO_LARGE ->
+                responseTooLarge("the response would be larger than allowed (--max-range-bytes)");
+            case RESPONSE_MEMORY_EXHAUSTED ->
+                responseTooLarge(
+                        "the responses in progress use all memory reserved for them (--max-ranges-bytes): try again");
+            case INTERNAL_ERROR -> withReason(ErrorKind.INTERNAL, APPLY_FAILED, failure.name());
+            case CANCELLED -> new RequestException(ErrorKind.CANCELLED, "althing: the client cancelled the request");
+            case STEP_LIMIT, READ_LIMIT, WRITE_LIMIT -> invalid("althing: " + failure.budgetText());
+            case LEASE_FULL -> failedPrecondition("althing: " + failure.budgetText());
+            case ENTRY_FULL -> of(new Outcome.Unavailable<>(Outcome.Reason.OVERLOADED, true));
+            case APPLIED_WITHOUT_RESPONSE ->
+                responseTooLarge("the request was executed, but its response would be too large");
+        };
+    }
+
+    /// @throws RequestException if there is a failure
+    public static void throwIfFailed(@Nullable Failure failure) {
+        if (failure != null) {
+            throw of(failure);
+        }
+    }
+
+    public static RequestException serverStopped() {
+        return new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: server stopped");
+    }
+
+    public static RequestException notForLearners() {
+        return failedPrecondition("etcdserver: rpc not supported for learner");
+    }
+
+    public static RequestException badMemberUrls() {
+        return invalid("etcdserver: given member URLs are invalid");
+    }
+
+    public static RequestException badTransferee() {
+        return failedPrecondition("etcdserver: bad leader transferee");
+    }
+
+    public static RequestException transferTimedOut() {
+        return new RequestException(ErrorKind.UNKNOWN, "etcdserver: request timed out, leader transfer took too long");
+    }
+
+    public static RequestException notCapable() {
+        return failedPrecondition("etcdserver: not capable");
+    }
+
+    public static RequestException emptyUser() {
+        return invalid(USER_EMPTY);
+    }
+
+    public static RequestException invalidAuthManagement() {
+        return invalid("etcdserver: invalid auth management");
+    }
+
+    public static RequestException invalidToken() {
+        return new RequestException(ErrorKind.UNAUTHENTICATED, INVALID_TOKEN);
+    }
+
+    public static RequestException authRevisionIsOld() {
+        return invalid("etcdserver: revision of auth store is old");
+    }
+
+    public static RequestException tokenSigningDisabled() {
+        return failedPrecondition("althing: this member verifies tokens but cannot issue them: --auth-token has no"
+                + " priv-key; log in at a member that has one");
+    }
+
+    private static RequestException failedPrecondition(String text) {
+        return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
+    }
+
+    /// Unlike [#of(Outcome.Reason)], this sets [RequestException#isNotExecuted].
+    public static RequestException of(Outcome.Unavailable<?> unavailable) {
+        RequestException error = of(unavailable.reason());
+        return new RequestException(error.kind(), error.getMessage(), "", unavailable.isDefinite(), null);
+    }
+
+    /// Whether a request failed with [Outcome.Reason#OVERLOADED]: it had no effect, and can succeed later.
+    public static boolean isOverloaded(Throwable failure) {
+        return TOO_MANY_REQUESTS.equals(messageOf(failure));
+    }
+
+    public static RequestException of(Outcome.Reason reason) {
+        return switch (reason) {
+            case NO_LEADER -> noLeader();
+            case LEADER_CHANGED -> new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: leader changed");
+            case TIMED_OUT -> new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: request timed out");
+            case OVERLOADED -> new RequestException(ErrorKind.RESOURCE_EXHAUSTED, TOO_MANY_REQUESTS);
+            case TOO_LARGE -> requestTooLarge();
+            case STOPPED -> serverStopped();
+            // etcd returns this error without a code.
+            case NOT_ENOUGH_STARTED ->
+                new RequestException(
+                        ErrorKind.UNKNOWN, "etcdserver: re-configuration failed due to not enough started members");
+            case UNHEALTHY -> new RequestException(ErrorKind.UNAVAILABLE, "etcdserver: unhealthy cluster");
+            case NOT_A_LEARNER -> failedPrecondition("etcdserver: can only promote a learner member");
+            case LEARNER_NOT_READY ->
+                failedPrecondition("etcdserver: can only promote a learner member which is in sync with leader");
+        };
+    }
+
+    private static RequestException responseTooLarge(String text) {
+        return new RequestException(
+                ErrorKind.RESOURCE_EXHAUSTED,
+                "althing: " + text + "; read fewer keys at a time: set a limit and continue after the last key"
+                        + " (etcdctl get --limit), or use KV.RangeStream");
+    }
+
+    private static RequestException invalid(String text) {
+        return new RequestException(ErrorKind.INVALID_ARGUMENT, text);
+    }
+
+    /// Returns the error that ends a call whose caller has lost a permission. A call from before authentication
+    /// was enabled has no user: its client repeats it, and is then admitted or asked to log in.
+    public static RequestException revoked(Failure failure) {
+        return failure == Failure.UNAUTHENTICATED
+                ? new RequestException(ErrorKind.UNAVAILABLE, "althing: authentication was enabled: repeat the call")
+                : of(failure);
+    }
+}
