@@ -22,10 +22,10 @@ USER 10001:10001
 VOLUME /var/lib/althing
 # Clients of etcd and the native API; other members.
 EXPOSE 2379 2380
-# ZooKeeper, Consul, DNS, Nacos, Apollo, Seata, Redis and RocketMQ, if --protocols and their addresses are given.
-EXPOSE 2181 8500 8600 8600/udp 8848 9848 8080 8091 6379 8081 9876
-# Kubernetes' API.
-EXPOSE 6443
+# The other protocols, if --protocols and their addresses are given.
+# generated: image-ports
+EXPOSE 8080 8500 8600 8600/udp 6443 8848 9848 6379 8081 9876 8091 2181
+# end
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["/opt/althing/healthcheck", "livez"]
 # A container that restarts may get another address, so the JVM must not remember names for its usual 30 s.

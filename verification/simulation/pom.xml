@@ -11,17 +11,10 @@
   <artifactId>althing-simulation</artifactId>
 
   <dependencies>
+    <!-- generated: simulator-dependencies -->
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-feature-coordination</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.althing</groupId>
-      <artifactId>althing-feature-zookeeper</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.althing</groupId>
-      <artifactId>althing-feature-registry</artifactId>
+      <artifactId>althing-feature-config</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
@@ -29,15 +22,11 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-feature-config</artifactId>
+      <artifactId>althing-feature-coordination</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-feature-transactions</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.althing</groupId>
-      <artifactId>althing-feature-messaging</artifactId>
+      <artifactId>althing-feature-keys</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
@@ -45,7 +34,15 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
+      <artifactId>althing-feature-messaging</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
       <artifactId>althing-feature-redis</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-registry</artifactId>
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
@@ -57,8 +54,13 @@
     </dependency>
     <dependency>
       <groupId>io.althing</groupId>
-      <artifactId>althing-feature-keys</artifactId>
+      <artifactId>althing-feature-transactions</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.althing</groupId>
+      <artifactId>althing-feature-zookeeper</artifactId>
+    </dependency>
+    <!-- end -->
     <dependency>
       <groupId>io.althing</groupId>
       <artifactId>althing-tasks</artifactId>
@@ -78,18 +80,20 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
+      <!-- generated: simulator-resources -->
       <resource><directory>../../features/config/src/simulation/resources</directory></resource>
       <resource><directory>../../features/consul/src/simulation/resources</directory></resource>
       <resource><directory>../../features/coordination/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/keys/src/simulation/resources</directory></resource>
       <resource><directory>../../features/kubernetes/src/simulation/resources</directory></resource>
       <resource><directory>../../features/messaging/src/simulation/resources</directory></resource>
       <resource><directory>../../features/redis/src/simulation/resources</directory></resource>
       <resource><directory>../../features/registry/src/simulation/resources</directory></resource>
-      <resource><directory>../../features/transactions/src/simulation/resources</directory></resource>
-      <resource><directory>../../features/zookeeper/src/simulation/resources</directory></resource>
-      <resource><directory>../../features/keys/src/simulation/resources</directory></resource>
       <resource><directory>../../features/stacks/src/simulation/resources</directory></resource>
       <resource><directory>../../features/tasks/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/transactions/src/simulation/resources</directory></resource>
+      <resource><directory>../../features/zookeeper/src/simulation/resources</directory></resource>
+      <!-- end -->
     </resources>
     <plugins>
       <plugin>
@@ -100,18 +104,20 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.basedir}/src/main/java</root>
+                <!-- generated: simulator-sources -->
                 <root>${project.basedir}/../../features/config/src/simulation/java</root>
                 <root>${project.basedir}/../../features/consul/src/simulation/java</root>
                 <root>${project.basedir}/../../features/coordination/src/simulation/java</root>
+                <root>${project.basedir}/../../features/keys/src/simulation/java</root>
                 <root>${project.basedir}/../../features/kubernetes/src/simulation/java</root>
                 <root>${project.basedir}/../../features/messaging/src/simulation/java</root>
                 <root>${project.basedir}/../../features/redis/src/simulation/java</root>
                 <root>${project.basedir}/../../features/registry/src/simulation/java</root>
-                <root>${project.basedir}/../../features/transactions/src/simulation/java</root>
-                <root>${project.basedir}/../../features/zookeeper/src/simulation/java</root>
-                <root>${project.basedir}/../../features/keys/src/simulation/java</root>
                 <root>${project.basedir}/../../features/stacks/src/simulation/java</root>
                 <root>${project.basedir}/../../features/tasks/src/simulation/java</root>
+                <root>${project.basedir}/../../features/transactions/src/simulation/java</root>
+                <root>${project.basedir}/../../features/zookeeper/src/simulation/java</root>
+                <!-- end -->
               </compileSourceRoots>
             </configuration>
           </execution>

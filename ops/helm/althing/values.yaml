@@ -18,21 +18,23 @@ clusterToken: ""
 
 # etcd's API, the native API and the console are always served, on port 2379.
 # Without requireTls, a protocol's port accepts unencrypted connections, also while tls.enabled is true.
+# - dns: with requireTls, it serves DNS over TLS, and no UDP.
+# - kubernetes: Althing's own Kubernetes API, not that of the cluster in which it runs.
+# - seata: its clients have no TLS of their own, so with requireTls each needs a proxy.
+# - terraform: the http backend is on port 2379, which tls.enabled encrypts.
 protocols:
-  zookeeper: {enabled: false, requireTls: false}
-  consul: {enabled: false, requireTls: false}
-  # With requireTls, it serves DNS over TLS, and no UDP.
-  dns: {enabled: false, requireTls: false}
-  nacos: {enabled: false, requireTls: false}
+  # generated: chart-values
   apollo: {enabled: false, requireTls: false}
-  # Althing's own Kubernetes API, not that of the cluster in which it runs.
+  consul: {enabled: false, requireTls: false}
+  dns: {enabled: false, requireTls: false}
   kubernetes: {enabled: false, requireTls: false}
-  # Seata's clients have no TLS of their own: with requireTls, each needs a proxy.
-  seata: {enabled: false, requireTls: false}
+  nacos: {enabled: false, requireTls: false}
   redis: {enabled: false, requireTls: false}
   rocketmq: {enabled: false, requireTls: false}
-  # The http backend is on port 2379, which tls.enabled encrypts.
+  seata: {enabled: false, requireTls: false}
   terraform: {enabled: false, requireTls: false}
+  zookeeper: {enabled: false, requireTls: false}
+  # end
 
 tls:
   # Encrypts port 2379 and the connections between members. It cannot be changed after the installation.

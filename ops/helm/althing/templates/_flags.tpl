@@ -22,18 +22,19 @@
 {{- /* Apollo's clients learn the hosts of the other members from this URL. */}}
 - --advertise-client-urls={{ $scheme }}://$(POD_NAME).{{ include "althing.clientDomain" . }}:2379
 - --listen-metrics-urls=http://{{ ternary "0.0.0.0" "127.0.0.1" .Values.metrics.enabled }}:2381
-{{- $protocols := list }}
 {{- range (include "althing.protocolPorts" . | fromYaml).all }}
-{{- $protocols = append $protocols .of }}
 - --{{ .flag }}={{ .scheme }}://0.0.0.0:{{ .port }}
 {{- end }}
 {{- if .Values.protocols.dns.requireTls }}
 - --dns-listen-udp=
 {{- end }}
-{{- if .Values.protocols.terraform.enabled }}
-{{- $protocols = append $protocols "terraform" }}
+{{- $protocols := list }}
+{{- range $name, $protocol := .Values.protocols }}
+{{- if $protocol.enabled }}
+{{- $protocols = append $protocols $name }}
 {{- end }}
-- --protocols={{ uniq $protocols | join "," }}
+{{- end }}
+- --protocols={{ join "," $protocols }}
 {{- if .Values.tls.enabled }}
 - --cert-file=/tls/client/tls.crt
 - --key-file=/tls/client/tls.key

@@ -1,5 +1,6 @@
 package io.althing.platform;
 
+import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import java.io.IOException;
@@ -25,6 +26,16 @@ public interface ProtocolModule {
 
     /// The settings, always the same ones.
     default List<ProtocolSetting<?>> settings() {
+        return List.of();
+    }
+
+    /// One entry for each setting in [#settings] that opens a port. The main port comes first.
+    default List<ProtocolPort> ports() {
+        return List.of();
+    }
+
+    /// Flags that `althing up` adds, so that examples work on a developer's machine without setup.
+    default List<String> localFlags() {
         return List.of();
     }
 

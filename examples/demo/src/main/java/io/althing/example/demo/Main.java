@@ -5,7 +5,6 @@ import io.althing.cli.local.ClusterSupervisor;
 import io.althing.cli.local.Launcher;
 import io.althing.cli.local.LauncherArguments;
 import io.althing.cli.local.LauncherException;
-import io.althing.cli.local.LocalProtocol;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +62,7 @@ public final class Main {
             screen.print(
                     "Starting " + MEMBERS + " members; their data and all logs are in " + supervisor.folder() + " ...");
             supervisor.startAll();
-            if (supervisor.folder().servedAddresses().containsKey(LocalProtocol.KUBERNETES.label())) {
+            if (supervisor.folder().servedAddresses().containsKey("kubernetes")) {
                 screen.print("Starting a node of Kubernetes."
                         + " Until the demo ends, programs on this machine can run pods as you.");
                 supervisor.startNode();

@@ -1,14 +1,5 @@
 package io.althing.example.demo;
 
-import static io.althing.cli.local.LocalProtocol.APOLLO;
-import static io.althing.cli.local.LocalProtocol.CONSUL;
-import static io.althing.cli.local.LocalProtocol.KUBERNETES;
-import static io.althing.cli.local.LocalProtocol.NACOS;
-import static io.althing.cli.local.LocalProtocol.REDIS;
-import static io.althing.cli.local.LocalProtocol.ROCKETMQ;
-import static io.althing.cli.local.LocalProtocol.SEATA;
-import static io.althing.cli.local.LocalProtocol.ZOOKEEPER;
-
 import io.althing.cli.local.LocalProtocol;
 import io.althing.client.config.ConfigName;
 import io.althing.example.demo.client.ApolloClients;
@@ -33,6 +24,15 @@ import java.util.List;
 
 /// The scenes of the demo. A new one is a subclass of [Scene], and an entry in [#ALL].
 final class Scenes {
+    private static final LocalProtocol APOLLO = LocalProtocol.named("apollo");
+    private static final LocalProtocol CONSUL = LocalProtocol.named("consul");
+    private static final LocalProtocol KUBERNETES = LocalProtocol.named("kubernetes");
+    private static final LocalProtocol NACOS = LocalProtocol.named("nacos");
+    private static final LocalProtocol REDIS = LocalProtocol.named("redis");
+    private static final LocalProtocol ROCKETMQ = LocalProtocol.named("rocketmq");
+    private static final LocalProtocol SEATA = LocalProtocol.named("seata");
+    private static final LocalProtocol ZOOKEEPER = LocalProtocol.named("zookeeper");
+
     private static final String SDK = "SDK";
     private static final String PLAIN_HTTP = "Kubernetes API";
 

@@ -32,7 +32,7 @@ final class ShopData {
                 .create("/shop", Optional.of(Bytes.of(OPENING_HOURS)), Znode.Kind.PERSISTENT, Duration.ZERO, false)
                 .await();
         for (String address :
-                shop.addresses(LocalProtocol.CONSUL).stream().limit(1).toList()) {
+                shop.addresses(LocalProtocol.named("consul")).stream().limit(1).toList()) {
             putInConsul(address, "shop/opening-hours", OPENING_HOURS);
         }
         var database = new ConfigFile(ConfigFile.Format.YAML, "pool:\n  size: 10\n  timeout: 3s\n");

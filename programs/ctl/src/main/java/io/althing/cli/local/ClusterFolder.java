@@ -133,22 +133,25 @@ public record ClusterFolder(Path path) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("endpoints", String.join(",", endpoints()));
         settings.put("console", members().getFirst().consoleUrl());
-        servedAddresses().forEach((label, addresses) -> settings.put(label, LocalProtocol.setting(label, addresses)));
-        List<String> nameServers = new ArrayList<>();
-        for (LocalMember member : firstCluster()) {
-            if (member.servedAddresses().containsKey(LocalProtocol.ROCKETMQ.label())) {
-                nameServers.add(LocalMember.HOST + ":"
-                        + LocalProtocol.ROCKETMQ.ports(member).getLast());
-            }
+        for (var served : servedAddresses().entrySet()) {
+            settings.put(served.getKey(), clientSetting(served.getKey(), served.getValue()));
         }
-        settings.computeIfPresent(
-                LocalProtocol.ROCKETMQ.label(),
-                (_, endpoints) -> "namesrvAddr=%s%n%13sor gRPC %s"
-                        .formatted(LocalProtocol.ROCKETMQ.join(nameServers), "", endpoints));
         settings.put("terraform", "backend \"http\" at http://" + endpoints().getFirst() + "/terraform/state/NAME");
         return settings.entrySet().stream()
                 .map(each -> "  %-10s %s".formatted(each.getKey(), each.getValue()))
                 .toList();
+    }
+
+    private String clientSetting(String label, List<String> addresses) throws IOException {
+        List<LocalMember> serving = new ArrayList<>();
+        for (LocalMember member : firstCluster()) {
+            if (member.servedAddresses().containsKey(label)) {
+                serving.add(member);
+            }
+        }
+        return LocalProtocol.find(label)
+                .map(protocol -> String.join("%n%13sor ".formatted(""), protocol.hints(serving, addresses)))
+                .orElse(String.join(",", addresses));
     }
 
     /// Whether a new cluster can be created here.

@@ -155,7 +155,7 @@ public final class ClusterSupervisor {
     /// node ends or is refused, stops the cluster.
     public void startNode() throws LauncherException, IOException {
         var node = new LocalNode(folder.path());
-        List<String> addresses = folder.servedAddresses().get(LocalProtocol.KUBERNETES.label());
+        List<String> addresses = folder.servedAddresses().get("kubernetes");
         if (addresses == null) {
             stopAll();
             throw LauncherException.failed(

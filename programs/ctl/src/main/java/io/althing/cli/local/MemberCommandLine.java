@@ -7,9 +7,10 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.StringJoiner;
 
 /// The flags of members on this machine, which depend on the ports that other processes have.
@@ -19,28 +20,28 @@ final class MemberCommandLine {
 
     private final StringJoiner initialCluster = new StringJoiner(",");
 
-    /// Apollo's clients ask one member for the addresses of all.
-    private final String apolloAddresses;
-
-    /// So do those of Sentinels.
-    private final String redisAddresses;
-    private final String rocketMqAddresses;
+    /// The addresses of all members by their flag, for clients that ask one member for the others.
+    private final Map<String, String> memberAddresses = new HashMap<>();
 
     /// @param members all of the cluster
     MemberCommandLine(List<LocalMember> members) throws IOException {
         for (LocalMember member : members) {
             initialCluster.add(member.name() + "=" + member.peerUrl());
         }
-        apolloAddresses = addressesOf(LocalProtocol.APOLLO, members);
-        redisAddresses = addressesOf(LocalProtocol.REDIS, members);
-        rocketMqAddresses = addressesOf(LocalProtocol.ROCKETMQ, members);
+        for (LocalProtocol protocol : LocalProtocol.all()) {
+            for (LocalProtocol.Port port : protocol.ports()) {
+                if (!port.addressesFlag().isEmpty()) {
+                    memberAddresses.put(port.addressesFlag(), addressesOf(protocol, port, members));
+                }
+            }
+        }
     }
 
-    private static String addressesOf(LocalProtocol protocol, List<LocalMember> members) throws IOException {
+    private static String addressesOf(LocalProtocol protocol, LocalProtocol.Port declared, List<LocalMember> members)
+            throws IOException {
         var addresses = new StringJoiner(",");
         for (LocalMember member : members) {
-            // Of RocketMQ's two ports, the last one is for classic clients.
-            int port = protocol.ports(member).getLast();
+            int port = declared.at(member);
             if (member.isRunning() ? member.servedAddresses().containsKey(protocol.label()) : !isTaken(port)) {
                 addresses.add(member.name() + "=" + LocalMember.HOST + ":" + port);
             }
@@ -53,15 +54,20 @@ final class MemberCommandLine {
     ///
     /// @param notes gets a line for each such port
     List<String> flags(LocalMember member, PrintStream notes) throws IOException {
-        Set<LocalProtocol> off = EnumSet.noneOf(LocalProtocol.class);
         var protocols = new StringBuilder("all");
-        for (LocalProtocol protocol : LocalProtocol.values()) {
-            for (int port : protocol.ports(member)) {
-                if (isTaken(port) && off.add(protocol)) {
-                    notes.println("Port " + port + " is taken by another process, so " + protocol.label()
-                            + "'s protocol stays off at " + member.name() + ".");
-                    protocols.append(",-").append(protocol.label());
-                }
+        List<String> protocolFlags = new ArrayList<>();
+        for (LocalProtocol protocol : LocalProtocol.all()) {
+            OptionalInt taken = takenPort(protocol, member);
+            if (taken.isPresent()) {
+                notes.println("Port " + taken.getAsInt() + " is taken by another process, so " + protocol.label()
+                        + "'s protocol stays off at " + member.name() + ".");
+                protocols.append(",-").append(protocol.label());
+            } else {
+                protocolFlags.addAll(protocol.flags());
+                protocol.ports().stream()
+                        .map(LocalProtocol.Port::addressesFlag)
+                        .filter(memberAddresses::containsKey)
+                        .forEach(flag -> protocolFlags.add("--" + flag + "=" + memberAddresses.get(flag)));
             }
         }
         List<String> flags = new ArrayList<>(member.identifyingFlags());
@@ -77,17 +83,17 @@ final class MemberCommandLine {
                 "--health-check-networks=" + LOOPBACK,
                 "--webhook-networks=" + LOOPBACK,
                 "--participant-networks=" + LOOPBACK));
-        if (!off.contains(LocalProtocol.ROCKETMQ)) {
-            flags.add("--rocketmq-create-topics");
-            flags.add("--rocketmq-advertised-addresses=" + rocketMqAddresses);
-        }
-        if (!off.contains(LocalProtocol.APOLLO)) {
-            flags.add("--apollo-service-addresses=" + apolloAddresses);
-        }
-        if (!off.contains(LocalProtocol.REDIS)) {
-            flags.add("--redis-advertised-addresses=" + redisAddresses);
-        }
+        flags.addAll(protocolFlags);
         return flags;
+    }
+
+    private static OptionalInt takenPort(LocalProtocol protocol, LocalMember member) throws IOException {
+        for (LocalProtocol.Port port : protocol.ports()) {
+            if (isTaken(port.at(member))) {
+                return OptionalInt.of(port.at(member));
+            }
+        }
+        return OptionalInt.empty();
     }
 
     /// Binds without listening. Some systems let a socket for one address hide that for all, so

@@ -4,6 +4,7 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.apollo.client.ServiceRoutes.Address;
@@ -41,6 +42,14 @@ public final class ApolloProtocolModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(LISTEN_URLS, SERVICE_ADDRESSES, ORGANISATION, ENVIRONMENT, NOTIFICATION_TIMEOUT);
+    }
+
+    @Override
+    public List<ProtocolPort> ports() {
+        return List.of(ProtocolPort.of(LISTEN_URLS)
+                .withHint("apollo.meta=", "http://", ",")
+                .withVariable("APOLLO_META", "http://", ",")
+                .withMemberAddresses(SERVICE_ADDRESSES));
     }
 
     @Override

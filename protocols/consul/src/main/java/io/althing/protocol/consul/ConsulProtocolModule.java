@@ -5,6 +5,7 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.consul.agent.AgentRoutes;
@@ -39,6 +40,13 @@ public final class ConsulProtocolModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(LISTEN_URLS, NODE_ID, NODE_META, OPEN_BOOTSTRAP);
+    }
+
+    @Override
+    public List<ProtocolPort> ports() {
+        return List.of(ProtocolPort.of(LISTEN_URLS)
+                .withHint("CONSUL_HTTP_ADDR=", "", " or ")
+                .withVariable("CONSUL_HTTP_ADDR", "http://", ""));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.dns.answer.DnsOptions;
@@ -53,6 +54,13 @@ public final class DnsProtocolModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(LISTEN_UDP, LISTEN_TCP, DOMAINS, TTL, UDP_LIMIT, RECURSORS, RECURSION_NETWORKS);
+    }
+
+    @Override
+    public List<ProtocolPort> ports() {
+        return List.of(
+                ProtocolPort.of(LISTEN_TCP).withHint("name server ", "", " or ").withVariable("DNS_SERVER", "", ""),
+                ProtocolPort.of(LISTEN_UDP));
     }
 
     private static List<String> parseDomains(String value) {

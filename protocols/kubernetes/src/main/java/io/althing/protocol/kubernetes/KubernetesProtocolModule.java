@@ -4,6 +4,7 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import java.util.List;
@@ -21,6 +22,13 @@ public final class KubernetesProtocolModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(LISTEN_URLS);
+    }
+
+    @Override
+    public List<ProtocolPort> ports() {
+        return List.of(ProtocolPort.of(LISTEN_URLS)
+                .withHint("ctl kubeconfig: ", "https://", " or ")
+                .withVariable("KUBERNETES_SERVER", "https://", ""));
     }
 
     @Override

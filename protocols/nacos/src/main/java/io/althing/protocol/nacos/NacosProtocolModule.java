@@ -5,6 +5,7 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import java.util.List;
@@ -29,6 +30,15 @@ public final class NacosProtocolModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(LISTEN_URLS, GRPC_LISTEN_URLS, ORGANISATION);
+    }
+
+    @Override
+    public List<ProtocolPort> ports() {
+        return List.of(
+                ProtocolPort.of(LISTEN_URLS)
+                        .withHint("serverAddr=", "", ",")
+                        .withVariable("NACOS_SERVER_ADDR", "", ","),
+                ProtocolPort.of(GRPC_LISTEN_URLS));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.redis.connection.RedisEnvironment;
@@ -35,6 +36,14 @@ public final class RedisProtocolModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(LISTEN_URLS, ADVERTISED_ADDRESSES, MASTER_NAMES);
+    }
+
+    @Override
+    public List<ProtocolPort> ports() {
+        return List.of(ProtocolPort.of(LISTEN_URLS)
+                .withHint("redis-cli -u ", "redis://", " or ")
+                .withVariable("REDIS_SENTINEL_NODES", "", ",")
+                .withMemberAddresses(ADVERTISED_ADDRESSES));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.rocketmq.classic.BrokerAddresses;
@@ -43,6 +44,24 @@ public final class RocketMqProtocolModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(LISTEN_URLS, CLASSIC_LISTEN_URLS, BROKER_ADDRESS, ADVERTISED_ADDRESSES, CREATE_TOPICS);
+    }
+
+    @Override
+    public List<ProtocolPort> ports() {
+        return List.of(
+                ProtocolPort.of(LISTEN_URLS)
+                        .withHint("gRPC endpoints ", "", ";")
+                        .withVariable("ROCKETMQ_ENDPOINTS", "", ""),
+                ProtocolPort.of(CLASSIC_LISTEN_URLS)
+                        .withHint("namesrvAddr=", "", ";")
+                        .withVariable("NAMESRV_ADDR", "", ";")
+                        .named("namesrv")
+                        .withMemberAddresses(ADVERTISED_ADDRESSES));
+    }
+
+    @Override
+    public List<String> localFlags() {
+        return List.of("--rocketmq-create-topics");
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.seata.discovery.Coordinator;
@@ -46,6 +47,12 @@ public final class SeataProtocolModule implements ProtocolModule {
     @Override
     public List<ProtocolSetting<?>> settings() {
         return List.of(LISTEN_URLS, REGISTRIES, CLUSTER, NACOS_SERVICES, ADVERTISE_ADDRESS);
+    }
+
+    @Override
+    public List<ProtocolPort> ports() {
+        return List.of(
+                ProtocolPort.of(LISTEN_URLS).withHint("grouplist=", "", ";").withVariable("SEATA_GROUPLIST", "", ";"));
     }
 
     @Override

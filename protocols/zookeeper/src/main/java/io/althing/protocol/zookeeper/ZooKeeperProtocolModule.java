@@ -4,6 +4,7 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolModule;
 import io.althing.platform.settings.ListenUrl;
+import io.althing.platform.settings.ProtocolPort;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import io.althing.protocol.zookeeper.admin.TextCommands;
@@ -54,6 +55,13 @@ public final class ZooKeeperProtocolModule implements ProtocolModule {
                 TEXT_COMMANDS,
                 SUPER_DIGEST,
                 SASL_USERS);
+    }
+
+    @Override
+    public List<ProtocolPort> ports() {
+        return List.of(ProtocolPort.of(LISTEN_URLS)
+                .withHint("connect string ", "", ",")
+                .withVariable("ZOOKEEPER_CONNECT_STRING", "", ","));
     }
 
     @Override
