@@ -1,5 +1,7 @@
 package io.althing.tasks.serial;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.ArrayDeque;
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.KryoException;
 import com.esotericsoftware.kryo.Serializer;
@@ -7,7 +9,6 @@ import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 import com.esotericsoftware.kryo.util.DefaultClassResolver;
 import com.esotericsoftware.kryo.util.DefaultInstantiatorStrategy;
-import com.esotericsoftware.kryo.util.MapReferenceResolver;
 import java.io.Externalizable;
 import java.io.Serializable;
 import java.math.BigDecimal;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -50,6 +50,8 @@ final class Graphs {
             Boolean.class,
             ArrayList.class,
             LinkedList.class,
+            ArrayDeque.class,
+            ConcurrentHashMap.class,
             HashMap.class,
             LinkedHashMap.class,
             HashSet.class,
@@ -67,27 +69,37 @@ final class Graphs {
             LocalDate.class);
     private static final Set<String> JAVA_HOOKS = Set.of("writeReplace", "readResolve", "writeObject", "readObject");
 
+    private final References references = new References();
     private final Kryo kryo;
 
-    Graphs(Marshaller values) {
-        AllowList allowList = values.allowList();
-        JavaForm javaForm = new JavaForm(values);
+    Graphs(AllowList allowList) {
         DefaultClassResolver resolver = new DefaultClassResolver() {
             @Override
             protected Class<?> getTypeByName(String name) {
                 return allowList.value(name);
             }
         };
-        kryo = new Kryo(resolver, new MapReferenceResolver()) {
+        kryo = new Kryo(resolver, references) {
             @Override
             @SuppressWarnings("rawtypes") // Kryo declares the parameter so.
             public Serializer<?> getDefaultSerializer(Class type) {
                 if (ByteBuffer.class.isAssignableFrom(type)) {
                     return new Buffers();
+                } else if (ImmutableForm.TYPES.contains(type)) {
+                    return new ImmutableForm(references);
                 }
-                return needsJavaForm(type, allowList) ? javaForm : super.getDefaultSerializer(type);
+                return needsJavaForm(type, allowList)
+                        ? new JavaForm(type, allowList, references)
+                        : super.getDefaultSerializer(type);
+            }
+
+            @Override
+            @SuppressWarnings("rawtypes") // Kryo declares the parameter so.
+            protected Serializer<?> newDefaultSerializer(Class type) {
+                return new ObjectFields(this, type, references);
             }
         };
+        kryo.setAutoReset(false);
         kryo.setRegistrationRequired(false);
         kryo.setOptimizedGenerics(false);
         kryo.setClassLoader(allowList.loader());
@@ -102,12 +114,16 @@ final class Graphs {
         } catch (RuntimeException e) {
             throw explained(e);
         }
+        kryo.reset();
         return output.toBytes();
     }
 
     Object read(byte[] bytes) {
         try {
-            return kryo.readClassAndObject(new Input(bytes, 1, bytes.length - 1));
+            Object value = kryo.readClassAndObject(new Input(bytes, 1, bytes.length - 1));
+            references.requireComplete();
+            kryo.reset();
+            return value;
         } catch (RuntimeException e) {
             throw explained(e);
         }
@@ -147,14 +163,12 @@ final class Graphs {
                 throw new IllegalArgumentException("The class " + type.getName()
                         + " is not serialisable. Pass plain data " + "instead, or make the field transient.");
             }
-            special |= AllowList.isJdk(each)
-                    || Arrays.stream(each.getDeclaredMethods())
-                            .anyMatch(method -> JAVA_HOOKS.contains(method.getName()));
+            special |= AllowList.isJdk(each);
         }
         if (AllowList.isJdk(type)) {
             allowList.value(type.getName());
         }
-        return special && serializable;
+        return serializable && (special || JavaForm.declares(type, JAVA_HOOKS));
     }
 
     /// Ray passes the remaining bytes of a buffer.

@@ -1,5 +1,21 @@
 package io.althing.tasks.serial;
 
+import java.util.IdentityHashMap;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Field;
+import java.util.concurrent.atomic.DoubleAdder;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import java.util.Set;
+import java.util.Objects;
+import java.util.Map;
+import java.util.List;
+import java.util.EnumSet;
+import java.util.Collections;
+import java.util.Collection;
+import java.util.Arrays;
+import java.util.ArrayList;
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
@@ -15,59 +31,170 @@ import java.io.OutputStream;
 import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
-/// Writes an object with Java's own serialisation, under the same allow-list. Objects inside it that
-/// are not [Serializable] go back to Kryo.
+/// Writes one object with Java's own serialisation, under the same allow-list. The objects that it
+/// refers to go back to Kryo, which knows whether they also occur elsewhere in the value.
 final class JavaForm extends Serializer<Object> {
-    private record Nested(byte[] bytes) implements Serializable {}
+    /// Stands for the next object that Kryo has written.
+    ///
+    /// @param owner the object of the Java stream. A reader receives it here before it is complete, so
+    ///     that its parts can refer back to it. Null for a part that is written before that object
+    private record Part(@Nullable Object owner) implements Serializable {}
 
-    private final Marshaller values;
+    /// The mutable classes that Java's serialisation writes as another object.
+    private static final ClassValue<Boolean> IS_REPLACED = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return AllowList.isJdk(type)
+                    ? EnumSet.class.isAssignableFrom(type) || type == LongAdder.class || type == DoubleAdder.class
+                    : Serializable.class.isAssignableFrom(type) && !type.isEnum() && declares(type, Set.of("writeReplace"));
+        }
+    };
 
-    JavaForm(Marshaller values) {
-        this.values = values;
+    private final AllowList allowList;
+    private final References references;
+
+    /// Whether the class replaces its objects at the end of reading.
+    private final boolean isResolved;
+
+    JavaForm(Class<?> type, AllowList allowList, References references) {
+        this.allowList = allowList;
+        this.references = references;
+        this.isResolved = declares(type, Set.of("readResolve"));
+    }
+
+    /// Returns whether a class or one of its superclasses has a method with one of these names.
+    static boolean declares(Class<?> type, Set<String> methods) {
+        return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                .flatMap(each -> Arrays.stream(each.getDeclaredMethods()))
+                .anyMatch(method -> methods.contains(method.getName()));
     }
 
     @Override
     public void write(Kryo kryo, Output output, Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (ObjectOutputStream out = new Writer(bytes)) {
-            out.writeObject(value);
+        Output parts = new Output(64, -1);
+        try (Writer out = new Writer(bytes, kryo, parts)) {
+            out.writeWithParts(value);
         } catch (IOException e) {
             throw new IllegalArgumentException(e.toString(), e);
         }
         output.writeVarInt(bytes.size(), true);
         output.writeBytes(bytes.toByteArray());
+        output.writeBytes(parts.getBuffer(), 0, parts.position());
     }
 
     @Override
     public Object read(Kryo kryo, Input input, Class<?> type) {
-        try (ObjectInputStream in = new CheckingReader(input.readBytes(input.readVarInt(true)))) {
+        try (ObjectInputStream in = new CheckingReader(kryo, input, type)) {
+            for (int left = in.readInt(); left > 0; left--) {
+                in.readObject();
+            }
             return in.readObject();
         } catch (IOException | ClassNotFoundException e) {
             throw new IllegalArgumentException(e.toString(), e);
         }
     }
 
-    private final class Writer extends ObjectOutputStream {
-        Writer(OutputStream out) throws IOException {
+    private static final class Writer extends ObjectOutputStream {
+        private final Kryo kryo;
+        private final Output parts;
+
+        /// The part that is being written before its owner.
+        private @Nullable Object early;
+
+        private @Nullable Object owner;
+
+        Writer(OutputStream out, Kryo kryo, Output parts) throws IOException {
             super(out);
+            this.kryo = kryo;
+            this.parts = parts;
             enableReplaceObject(true);
+        }
+
+        /// Of an object with `writeReplace`, [#replaceObject] sees only the replacement. So such parts
+        /// are written first, while it is known which object is meant.
+        void writeWithParts(Object value) throws IOException {
+            Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+            List<Object> replaced = new ArrayList<>(partsOf(value));
+            replaced.removeIf(each -> each == null || !IS_REPLACED.get(each.getClass()) || !seen.add(each));
+            writeInt(replaced.size());
+            for (Object each : replaced) {
+                early = each;
+                writeObject(each);
+            }
+            early = null;
+            writeObject(value);
+        }
+
+        private static Collection<?> partsOf(Object value) throws IOException {
+            if (!AllowList.isJdk(value.getClass())) {
+                return fieldsOf(value);
+            } else if (value instanceof Map<?, ?> map) {
+                return map.values();
+            } else if (value instanceof AtomicReference<?> reference) {
+                return Collections.singleton(reference.get());
+            }
+            return value instanceof Collection<?> elements ? elements : List.of();
+        }
+
+        private static List<Object> fieldsOf(Object value) throws IOException {
+            List<Object> values = new ArrayList<>();
+            for (Class<?> type = value.getClass(); !AllowList.isJdk(type); type = type.getSuperclass()) {
+                for (Field field : type.getDeclaredFields()) {
+                    if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && field.trySetAccessible()) {
+                        try {
+                            values.add(field.get(value));
+                        } catch (IllegalAccessException e) {
+                            throw new IOException(e);
+                        }
+                    }
+                }
+            }
+            return values;
         }
 
         @Override
         protected Object replaceObject(Object object) {
-            return object instanceof Serializable ? object : new Nested(values.write(object));
+            if (early != null) {
+                kryo.writeClassAndObject(parts, early);
+                return new Part(null);
+            } else if (owner == null) {
+                owner = object;
+                return object;
+            } else if (staysInStream(object)) {
+                return object;
+            }
+            kryo.writeClassAndObject(parts, object);
+            return new Part(owner);
+        }
+
+        /// These objects have no identity that a program may rely on.
+        private static boolean staysInStream(Object object) {
+            return object instanceof String
+                    || object instanceof Enum
+                    || object instanceof StackTraceElement
+                    || object instanceof StackTraceElement[]
+                    || object.getClass().getName().equals("java.util.CollSer");
         }
     }
 
     private final class CheckingReader extends ObjectInputStream {
-        CheckingReader(byte[] bytes) throws IOException {
-            super(new ByteArrayInputStream(bytes));
+        private final Kryo kryo;
+        private final Input parts;
+        private final Class<?> type;
+        private boolean isOwnerKnown;
+
+        CheckingReader(Kryo kryo, Input input, Class<?> type) throws IOException {
+            super(new ByteArrayInputStream(input.readBytes(input.readVarInt(true))));
+            this.kryo = kryo;
+            this.parts = input;
+            this.type = type;
             enableResolveObject(true);
         }
 
         @Override
         protected Class<?> resolveClass(ObjectStreamClass description) {
-            return values.allowList().value(description.getName());
+            return allowList.value(description.getName());
         }
 
         @Override
@@ -77,7 +204,16 @@ final class JavaForm extends Serializer<Object> {
 
         @Override
         protected @Nullable Object resolveObject(Object object) {
-            return object instanceof Nested nested ? values.read(nested.bytes()) : object;
+            if (!(object instanceof Part part)) {
+                return object;
+            }
+            if (!isOwnerKnown && !isResolved && type.isInstance(part.owner())) {
+                isOwnerKnown = true;
+                kryo.reference(part.owner());
+            }
+            Object value = kryo.readClassAndObject(parts);
+            references.requireComplete();
+            return value;
         }
     }
 }

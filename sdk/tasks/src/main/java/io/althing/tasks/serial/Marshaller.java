@@ -61,10 +61,6 @@ public final class Marshaller {
         };
     }
 
-    AllowList allowList() {
-        return allowList;
-    }
-
     /// UTF-8 would change half of a pair.
     private static boolean hasNoSurrogates(String text) {
         for (int i = 0; i < text.length(); i++) {
@@ -80,7 +76,7 @@ public final class Marshaller {
         if (graphs == null) {
             // With sun.misc.Unsafe, Java 24 and later print a warning.
             System.getProperties().putIfAbsent("kryo.unsafe", "false");
-            graphs = new Graphs(this);
+            graphs = new Graphs(allowList);
         }
         try {
             T result = action.apply(graphs);

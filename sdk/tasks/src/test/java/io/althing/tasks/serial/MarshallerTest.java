@@ -80,6 +80,7 @@ class MarshallerTest {
 
     @Test
     void classesOutsideTheAllowListAreRefusedAtAnyDepth() {
+        Marshaller wide = new Marshaller(new AllowList(LOADER, List.of(), "io.,javax."));
         Marshaller narrow = new Marshaller(new AllowList(LOADER, List.of(), "com.example."));
         Plain plain = new Plain(1, List.of());
         for (Object value : List.of(
@@ -88,7 +89,7 @@ class MarshallerTest {
                 new ArrayList<>(List.of(plain)),
                 new Plain[0],
                 List.of(new javax.management.BadAttributeValueExpException("x")))) {
-            byte[] bytes = values.write(value);
+            byte[] bytes = wide.write(value);
             assertThatThrownBy(() -> narrow.read(bytes)).hasMessageContaining("is not on the allow-list");
         }
     }
