@@ -143,6 +143,12 @@ class LanguageTest {
     }
 
     @Test
+    void yamlWithoutADocumentIsAnErrorThatTryCatches() {
+        assertThat(evaluate("[try(yamldecode(\"\"), {}), can(yamldecode(\"# only\")), can(yamldecode(\"---\"))]"))
+                .hasToString("[{}, false, true]");
+    }
+
+    @Test
     void referencesLeaveOutTheVariablesOfLoops() {
         assertThat(Reference.in(parse("[for k, v in v.list[0] : \"${k}${v.a}${x.y[\"a b\"][z.i]}\" if m.n[*].id]")))
                 .hasToString("[v.list[0], x.y[\"a b\"], z.i, m.n]");

@@ -141,12 +141,14 @@ final class BlockReader {
     /// Refuses these blocks, which Terraform knows.
     void refuseBlocks(String... types) {
         for (String type : types) {
-            takenBlocks.add(type);
-            body.blocks(type)
-                    .forEach(block -> diagnostics.error(
-                            block.at(),
-                            type + " blocks are not supported; remove the block, or use OpenTofu for this stack"));
+            refuseBlock(type, "use OpenTofu for this stack");
         }
+    }
+
+    /// @param advice a next step that loses nothing. Deleting a block usually changes what is applied
+    void refuseBlock(String type, String advice) {
+        takenBlocks.add(type);
+        body.blocks(type).forEach(block -> diagnostics.error(block.at(), type + " blocks are not supported; " + advice));
     }
 
     Body rest() {

@@ -23,7 +23,8 @@ public record ModuleConfig(
         Map<String, Attribute> locals,
         Map<String, Output> outputs,
         Map<String, ResourceConfig> resources,
-        Map<String, Call> calls) {
+        Map<String, Call> calls,
+        List<Move> moves) {
     /// A `variable` block.
     public record InputVariable(
             String name,

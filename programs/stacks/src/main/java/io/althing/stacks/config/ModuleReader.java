@@ -1,5 +1,6 @@
 package io.althing.stacks.config;
 
+import java.util.ArrayList;
 import io.althing.format.hcl.Diagnostics;
 import io.althing.format.hcl.Location;
 import io.althing.format.hcl.eval.TypeConstraints;
@@ -50,7 +51,8 @@ final class ModuleReader {
                 new LinkedHashMap<>(),
                 new LinkedHashMap<>(),
                 new LinkedHashMap<>(),
-                new LinkedHashMap<>());
+                new LinkedHashMap<>(),
+                new ArrayList<>());
         top.blocks("terraform", 0).forEach(this::settings);
         top.blocks("provider", 1).forEach(providers::configure);
         for (Block block : top.blocks("variable", 1)) {
@@ -72,7 +74,16 @@ final class ModuleReader {
         for (Block block : top.blocks("module", 1)) {
             call(block).ifPresent(call -> declare(module.calls(), "module.", call.name(), call, block.at()));
         }
-        top.refuseBlocks("moved", "import", "removed", "check", "ephemeral", "action");
+        for (Block block : top.blocks("moved", 0)) {
+            Move.read(prefix, reader(block.body()), block.at(), diagnostics).ifPresent(module.moves()::add);
+        }
+        top.refuseBlock("import", "run `ctl stack import` in its place. An apply"
+ + " without that would create a second object");
+        top.refuseBlock(
+                "removed",
+                "apply it once with OpenTofu, which can use the same state. An apply without it"
+ + " would destroy the objects");
+        top.refuseBlocks("check", "ephemeral", "action");
         top.refuseRest();
         return module;
     }

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.gson.JsonObject;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.StackException;
-import io.althing.stacks.config.Repetition;
 import io.althing.stacks.config.ResourceConfig;
 import io.althing.stacks.graph.DependencyGraph;
 import io.althing.stacks.graph.GraphWalk;
@@ -13,7 +12,6 @@ import io.althing.stacks.plan.OutputChange;
 import io.althing.stacks.plan.Plan;
 import io.althing.stacks.plan.PlanOptions;
 import io.althing.stacks.resource.ValuePaths;
-import io.althing.stacks.state.InstanceKey;
 import io.althing.stacks.state.JournaledState;
 import io.althing.stacks.state.ObjectAddress;
 import io.althing.stacks.state.ProviderAddress;
@@ -39,6 +37,8 @@ final class Planner implements GraphWalk.Visitor<String> {
     private final StackContext context;
     private final PlanOptions options;
     private final JournaledState basis;
+    private final ObjectMoves mover;
+    private final SortedMap<ResourceAddress, ResourceAddress> moves;
     private final Map<ObjectAddress, StateObject> objects;
     private final Map<String, List<ObjectAddress>> storedByBlock;
     private final PlanSelection selection;
@@ -51,8 +51,11 @@ final class Planner implements GraphWalk.Visitor<String> {
         this.context = context;
         this.options = options;
         this.basis = basis;
-        this.objects = new ConcurrentHashMap<>(basis.state().objects());
-        basis.state().objects().keySet().forEach(this::followCount);
+        this.mover = new ObjectMoves(context);
+        this.moves = mover.of(basis.state().objects().keySet().stream()
+                .map(ObjectAddress::resource)
+                .collect(Collectors.toSet()));
+        this.objects = new ConcurrentHashMap<>(ObjectMoves.apply(moves, basis.state().objects()));
         this.storedByBlock = objects.keySet().stream()
                 .sorted()
                 .collect(Collectors.groupingBy(each -> each.resource().block()));
@@ -61,19 +64,12 @@ final class Planner implements GraphWalk.Visitor<String> {
         this.planner = new ObjectPlanner(context, options, objects, createdFirst);
     }
 
-    /// An object stays when its block gains or loses `count`: `a` and `a[0]` are the same.
-    private void followCount(ObjectAddress address) {
-        ResourceConfig resource = context.resource(address.resource().block());
-        if (resource == null || resource.repetition() instanceof Repetition.ForEach) {
-            return;
-        }
-        boolean isCounted = resource.repetition() instanceof Repetition.ByCount;
-        InstanceKey first = new InstanceKey.Index(0);
-        ObjectAddress next =
-                new ObjectAddress(address.resource().withKey(isCounted ? first : InstanceKey.NONE), address.deposed());
-        if (address.resource().key().equals(isCounted ? InstanceKey.NONE : first) && !objects.containsKey(next)) {
-            objects.put(next, requireNonNull(objects.remove(address)));
-        }
+    /// An object that may exist has no entry that could move, so the new address would get a second one.
+    private void requireKnownOutcomes() {
+        var unknown = options.assumesNotCreated() ? Set.<ResourceAddress>of() : basis.unknownCreations();
+        mover.of(unknown).forEach((from, to) -> problems.add(from + " cannot move to " + to
+                + ", because the outcome of its creation is unknown. If it exists, use `ctl stack import` with"
+                + " the old configuration; if not, apply with --assume-not-created"));
     }
 
     /// What such a block depends on must be treated alike, or the steps would form a cycle.
@@ -106,6 +102,7 @@ final class Planner implements GraphWalk.Visitor<String> {
     }
 
     Plan plan() {
+        requireKnownOutcomes();
         DependencyGraph<String> all = context.graph().graph();
         DependencyGraph<String> graph = new DependencyGraph<>();
         for (String node : all.nodes()) {
@@ -130,6 +127,7 @@ final class Planner implements GraphWalk.Visitor<String> {
                 basis,
                 context.configuration().fingerprint(),
                 new TreeMap<>(objects),
+                moves,
                 planner.changes(),
                 planner.drift(),
                 outputs(),
@@ -148,6 +146,7 @@ final class Planner implements GraphWalk.Visitor<String> {
         Map<ResourceAddress, ResourceInstance> instances = Map.of();
         if (isEvaluated && resource != null) {
             instances = ResourceInstance.allOf(resource, planner.evaluation());
+            instances.keySet().forEach(mover::requireNotMoved);
             Set<String> dependencies = context.graph().resourcesBefore(node);
             instances.values().stream()
                     .filter(each -> options.destroys() || selection.covers(each.address()))

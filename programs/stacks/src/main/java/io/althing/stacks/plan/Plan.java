@@ -1,5 +1,6 @@
 package io.althing.stacks.plan;
 
+import io.althing.stacks.state.ResourceAddress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.althing.format.hcl.value.Value;
@@ -21,6 +22,7 @@ import javax.crypto.spec.PBEKeySpec;
 /// @param basis the state as it was read
 /// @param configuration the fingerprint of the files
 /// @param refreshed the objects as their providers report them now
+/// @param moves the new address by the old one, for the instances that move in the state
 /// @param changes for each object that was considered, in the order of addresses
 /// @param drift what has changed outside since the last apply
 /// @param createdFirst the blocks whose objects are destroyed after their replacements exist
@@ -29,6 +31,7 @@ public record Plan(
         JournaledState basis,
         String configuration,
         SortedMap<ObjectAddress, StateObject> refreshed,
+        SortedMap<ResourceAddress, ResourceAddress> moves,
         List<ResourceChange> changes,
         List<ResourceChange> drift,
         List<OutputChange> outputs,
@@ -43,7 +46,7 @@ public record Plan(
     }
 
     public boolean hasChanges() {
-        return !pending().isEmpty() || !outputs.isEmpty();
+        return !pending().isEmpty() || !outputs.isEmpty() || !moves.isEmpty();
     }
 
     /// Returns the addresses of the objects that were changed or deleted outside.
@@ -82,6 +85,7 @@ public record Plan(
                         .append(change.action())
                         .append(change.before().unmarked())
                         .append(change.after().unmarked()));
+        moves.forEach((from, to) -> all.append('\n').append(from).append(" -> ").append(to));
         outputs.forEach(output ->
                 all.append('\n').append(output.name()).append(output.after().unmarked()));
         boolean hasSecrets = Stream.concat(

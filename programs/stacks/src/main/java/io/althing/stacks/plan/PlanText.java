@@ -25,8 +25,9 @@ final class PlanText {
                     .forEach(change ->
                             parts.add(change(change, change.action().deletes() ? "has been deleted" : "has changed")));
         }
-        if (!plan.pending().isEmpty()) {
+        if (!plan.pending().isEmpty() || !plan.moves().isEmpty()) {
             parts.add("Althing will perform the following actions:");
+            plan.moves().forEach((from, to) -> parts.add("  # " + from + " has moved to " + to));
             plan.pending().forEach(change -> parts.add(change(change, change.action().phrase)));
             parts.add(plan.summary());
         }

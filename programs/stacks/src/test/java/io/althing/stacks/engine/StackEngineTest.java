@@ -123,13 +123,13 @@ class StackEngineTest {
                 resource "fake_box" "x" { name = var.absent }
                 resource "fake_box" "y" { name = [1] }
                 resource "fake_box" "z" { name = fake_box.x.colour }
-                moved {}
+                check "c" {}
                 module "m" { source = "example/m/cloud" }
                 variable "needed" {}
                 resource "fake_other" "o" {}
                 """))
                 .hasMessageMatching("(?s)main.tf:1:.*cycle.*main.tf:3:.*var.absent" + ".*main.tf:4:.*main.tf:5:.*colour"
-                        + ".*main.tf:6:.*moved.*main.tf:7:.*local modules"
+                        + ".*main.tf:6:.*check.*main.tf:7:.*local modules"
                         + ".*main.tf:8:.*no value.*main.tf:9:.*fake_other.*");
     }
 
@@ -273,5 +273,57 @@ class StackEngineTest {
             text.append("a%d = [[[[local.a%d]]]]\n".formatted(i, i + 1));
         }
         assertThatThrownBy(() -> open(text + "}\n")).hasMessageMatching("local\\.a\\d+ depends on too long a chain.*");
+    }
+
+    private String module(String name, String count, String inner) throws IOException {
+        Files.writeString(Files.createDirectories(folder.resolve("inner")).resolve("main.tf"), inner);
+        return "module \"%s\" {\n source = \"./inner\"\n %s\n}\n".formatted(name, count);
+    }
+
+    private static String moved(String from, String to) {
+        return "moved {\n from = %s\n to = %s\n}\n".formatted(from, to);
+    }
+
+    private void applyWithoutCalls(String text, String expectedMove) {
+        assertThat(plan(text).text()).contains(expectedMove, "0 to add, 0 to change, 0 to destroy");
+        apply(text);
+        assertThat(cloud.calls).isEmpty();
+    }
+
+    @Test
+    void objectsMoveWhenTheirModuleOrResourceGainsOrLosesCount() throws IOException {
+        apply(module("m", "", box("a", "null")));
+        applyWithoutCalls(
+                module("m", "count = 1", box("a", "null")), "module.m.fake_box.a has moved to module.m[0].fake_box.a");
+        applyWithoutCalls(
+                module("m", "", box("a", "null\n count = 1")),
+                "module.m[0].fake_box.a has moved to module.m.fake_box.a[0]");
+    }
+
+    @Test
+    void movedBlocksRenameObjectsAndKeepTheOrderOfDeletions() throws IOException {
+        apply(CHAIN.formatted(1, false));
+        String inner = CHAIN.formatted(1, false);
+        applyWithoutCalls(
+                module("m", "for_each = toset([\"k\"])", inner)
+                        + moved("fake_box.between", "module.m[\"k\"].fake_box.a")
+                        + moved("fake_box.a", "fake_box.between")
+                        + moved("fake_box.b", "module.m[\"k\"].fake_box.b"),
+                "fake_box.a has moved to module.m[\"k\"].fake_box.a");
+        attempt(moved("module.m", "module.n"), PlanOptions.normal());
+        assertThat(cloud.calls).containsExactly("delete b-a1", "delete a1");
+    }
+
+    @Test
+    void aMoveThatWouldDestroyOrDuplicateAnObjectIsRefused() {
+        apply(box("a", "null") + box("b", "null"));
+        assertThatThrownBy(() -> plan(box("b", "null") + moved("fake_box.a", "fake_box.b")))
+                .hasMessageContainingAll("main.tf:5:", "already has an object");
+        assertThatThrownBy(() -> plan(box("a", "null") + moved("fake_box.a", "fake_box.c")))
+                .hasMessageContainingAll("main.tf:5:", "still declares fake_box.a");
+        assertThatThrownBy(() -> plan(moved("fake_box.a", "other_box.a"))).hasMessageContaining("same type");
+        assertThatThrownBy(() -> plan("removed {}\nimport {}"))
+                .hasMessageContainingAll("would destroy", "ctl stack import")
+                .hasMessageNotContaining("remove the block");
     }
 }

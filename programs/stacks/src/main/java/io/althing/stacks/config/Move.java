@@ -1,0 +1,106 @@
+package io.althing.stacks.config;
+
+import io.althing.format.hcl.Diagnostics;
+import io.althing.format.hcl.syntax.Expr;
+import io.althing.format.hcl.Location;
+import io.althing.format.hcl.value.Type;
+import io.althing.format.hcl.value.Value;
+import io.althing.stacks.state.InstanceKey;
+import io.althing.stacks.state.ModulePath.Call;
+import io.althing.stacks.state.ResourceAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// A `moved` block. Its addresses are split at their dots.
+///
+/// @param module the path of the module that has the block, without keys: it applies to each instance
+/// @param from relative to that module, like `to`
+public record Move(List<Call> module, List<Call> from, List<Call> to, Location at) {
+    /// Returns the move of a block; empty after an error was reported.
+    static Optional<Move> read(String prefix, BlockReader block, Location at, Diagnostics diagnostics) {
+        List<Call> from = partsOf(block.required("from"));
+        List<Call> to = partsOf(block.required("to"));
+        block.refuseRest();
+        if (kindOf(from).isEmpty() || !kindOf(from).equals(kindOf(to)) || from.equals(to)) {
+            diagnostics.error(
+                    at,
+                    "from and to must be different addresses of two modules, or of two resources of the same type."
+                            + " Without a valid moved block, the objects would be destroyed and created again");
+            return Optional.empty();
+        }
+        List<Call> module =
+                prefix.isEmpty() ? List.of() : ResourceAddress.parts(prefix.substring(0, prefix.length() - 1));
+        return Optional.of(new Move(module, from, to, at));
+    }
+
+    /// Returns no parts if the expression is not an address.
+    private static List<Call> partsOf(Expr expression) {
+        if (expression instanceof Expr.Variable variable) {
+            return List.of(new Call(variable.name(), InstanceKey.NONE));
+        }
+        List<Call> parts = new ArrayList<>();
+        if (expression instanceof Expr.Member member && parts.addAll(partsOf(member.target()))) {
+            parts.add(new Call(member.name(), InstanceKey.NONE));
+        } else if (expression instanceof Expr.Index index
+                && index.key() instanceof Expr.Literal literal
+                && !(index.target() instanceof Expr.Index)
+                && keyOf(literal.value()).orElse(null) instanceof InstanceKey key
+                && parts.addAll(partsOf(index.target()))) {
+            parts.add(new Call(parts.removeLast().name(), key));
+        }
+        return parts;
+    }
+
+    private static Optional<InstanceKey> keyOf(Value key) {
+        if (key.isPresent() && key.type().equals(Type.STRING)) {
+            return Optional.of(new InstanceKey.Name(key.asString()));
+        }
+        return key.toString().matches("\\d{1,9}")
+                ? Optional.of(new InstanceKey.Index(Integer.parseInt(key.toString())))
+                : Optional.empty();
+    }
+
+    /// Returns `module`, or the type of a resource; empty for an invalid address.
+    private static String kindOf(List<Call> parts) {
+        String shape = parts.stream()
+                .map(part -> part.name() + (part.key().equals(InstanceKey.NONE) ? "." : "[]."))
+                .collect(Collectors.joining());
+        String local = shape.replaceFirst("^(module\\.[^.]+\\.)+", "");
+        if (local.isEmpty()) {
+            return shape.isEmpty() ? "" : "module";
+        }
+        return local.matches("(data\\.)?+[^.\\[]+\\.[^.]+\\.") ? local.replaceFirst("[^.]+\\.$", "") : "";
+    }
+
+    /// Returns the new address of an instance; empty if this block does not apply to it.
+    public Optional<ResourceAddress> applyTo(ResourceAddress address) {
+        List<Call> parts = ResourceAddress.parts(address.toString());
+        int end = module.size() + from.size();
+        if (parts.size() < end || !address.isWithin(module)) {
+            return Optional.empty();
+        }
+        // If neither address ends with a key, all instances move and keep their keys.
+        boolean keepsKeys = from.getLast().key().equals(InstanceKey.NONE)
+                && to.getLast().key().equals(InstanceKey.NONE);
+        InstanceKey key = parts.get(end - 1).key();
+        if (!parts.subList(module.size(), end).equals(keepsKeys ? withLastKey(from, key) : from)) {
+            return Optional.empty();
+        }
+        return Optional.of(ResourceAddress.parse(Stream.of(
+                        parts.subList(0, module.size()),
+                        keepsKeys ? withLastKey(to, key) : to,
+                        parts.subList(end, parts.size()))
+                .flatMap(List::stream)
+                .map(part -> part.name() + part.key())
+                .collect(Collectors.joining("."))));
+    }
+
+    private static List<Call> withLastKey(List<Call> parts, InstanceKey key) {
+        List<Call> changed = new ArrayList<>(parts);
+        changed.add(new Call(changed.removeLast().name(), key));
+        return changed;
+    }
+}
