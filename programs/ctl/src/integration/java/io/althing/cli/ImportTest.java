@@ -72,7 +72,11 @@ class ImportTest {
         String file =
                 file(cliRunner.run("get", "--prefix", "app/", "-o", "json").out());
         althing.kv().delete(Delete.of(Keys.all())).await();
-        Ran ran = cliRunner.run("import", file);
+        Ran partly = cliRunner.run("import", file);
+        assertThat(partly.code()).as(partly.err()).isEqualTo(3);
+        assertThat(partly.err()).contains("left out 1 key", "--make-permanent");
+        assertThat(althing.kv().get("app/leased").await()).isEmpty();
+        Ran ran = cliRunner.run("import", file, "--make-permanent");
         assertThat(ran.code()).as(ran.err()).isZero();
         assertThat(ran.out()).startsWith("wrote 1236 keys, ");
         assertThat(ran.err()).contains("1 of them had a lease");

@@ -66,6 +66,14 @@ class MigrationTest {
         return ran.out();
     }
 
+    /// Runs a migration that copies what it can, and leaves other data out.
+    private static String partly(String command) {
+        Ran ran = run(command);
+        assertThat(ran.code()).as(ran.err()).isEqualTo(3);
+        assertThat(ran.err()).contains("left out");
+        return ran.out();
+    }
+
     private static String refusal(String command) {
         long revision = cluster.member(0).store().revision();
         Ran ran = run(command);
@@ -124,13 +132,13 @@ class MigrationTest {
 
             refusesDamaged("etcd", snapshot);
             String running = "etcd --from " + url + " --from-user root";
-            assertThat(out(running + " --dry-run"))
+            assertThat(partly(running + " --dry-run"))
                     .contains("would write 203 items", "keys with a lease (1: lock)", "ctl auth enable");
             assertThat(refusal(running + " --compare")).contains("203 of 203 items differ");
             assertThat(out("etcd " + snapshot + " --prefix app/1")).contains("wrote 111 items");
-            assertThat(out(running)).contains("wrote 92 items; all 203 items");
+            assertThat(partly(running)).contains("wrote 92 items; all 203 items");
             althing.access().addUser("bob", "secret").await();
-            assertThat(out("etcd " + snapshot))
+            assertThat(partly("etcd " + snapshot))
                     .contains(
                             "wrote 0 items; all 203 items",
                             "has already (2: ann, root)",
@@ -139,7 +147,7 @@ class MigrationTest {
 
             althing.kv().put("app/8", "newest").await();
             assertThat(refusal(running)).contains("other content for keys: app/8", "--replace");
-            assertThat(out(running + " --replace")).contains("wrote 1 items");
+            assertThat(partly(running + " --replace")).contains("wrote 1 items");
             althing.access().enable().await();
         }
         annReadsWithHerOldPassword();
@@ -180,15 +188,17 @@ class MigrationTest {
             Path files = zooKeeper.copyFiles(folder.resolve("copy"));
             assertThat(refusal("zookeeper " + Files.createDirectory(folder.resolve("empty"))))
                     .contains("no snapshot", "nothing was written");
-            assertThat(out("zookeeper " + files))
-                    .contains("sessions and ephemeral nodes", "are equal")
+            assertThat(partly("zookeeper " + files))
+                    .contains("ephemeral nodes (5: /locks/n-", "are equal")
                     .doesNotContain("wrote 0");
             String running = "zookeeper --from " + zooKeeper.address();
-            assertThat(out(running)).contains("wrote 0 items");
+            assertThat(refusal(running + " --replace")).contains("TTL", "--make-permanent");
+            running += " --make-permanent";
+            assertThat(partly(running)).contains("wrote 0 items");
 
             zooKeeper.client().delete("/app/late", -1);
             assertThat(refusal(running)).contains("other content for znodes: /app");
-            assertThat(out(running + " --replace")).contains("are equal");
+            assertThat(partly(running + " --replace")).contains("are equal");
             assertThat(CliRunner.of(cluster)
                             .run("zk", "verify", "--from", zooKeeper.address())
                             .out())
@@ -217,19 +227,24 @@ class MigrationTest {
             Path dump = folder.resolve("dump.rdb");
 
             refusesDamaged("redis", dump);
-            assertThat(out("redis " + dump))
+            assertThat(partly("redis " + dump))
                     .contains("type set (2: ", "type stream (1: events)", "above 1 MiB", "wrote 24 items");
             // The server reads its own values here, so this checks the decoding of the file.
             String running = "redis --from 127.0.0.1:" + port;
-            assertThat(out(running + " --compare")).contains("all 24 items");
+            assertThat(partly(running + " --compare")).contains("all 24 items");
             assertThat(target.pttl("lock")).isBetween(3_000_000L, 3_600_000L);
             assertThat(target.lrange("list", 0, -1)).isEqualTo(source.lrange("list", 0, -1));
             assertThat(target.zrangeWithScores("zset600", 0, -1)).isEqualTo(source.zrangeWithScores("zset600", 0, -1));
 
             source.incr("counter");
             assertThat(refusal(running)).contains("other content for keys: counter");
-            assertThat(out(running + " --replace")).contains("wrote 1 items");
+            assertThat(partly(running + " --replace")).contains("wrote 1 items");
             assertThat(target.get("counter")).isEqualTo("42");
+
+            source.hset("sessions", Map.of("lasting", "a", "expiring", "b"));
+            source.hexpire("sessions", 3_600, "expiring");
+            assertThat(partly(running + " --prefix sessions")).contains("fields of hashes that expire (1: ");
+            assertThat(target.hgetAll("sessions")).containsOnlyKeys("lasting");
 
             source.configSet("requirepass", "");
             assertThat(refusal("redis " + dump + " --replace --to 127.0.0.1:" + port))

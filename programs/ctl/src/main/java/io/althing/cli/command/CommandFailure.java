@@ -24,6 +24,7 @@ import io.althing.client.error.WorkerNumberException;
 public final class CommandFailure extends RuntimeException {
     public static final int FAILED = 1;
     public static final int MISUSED = 2;
+    public static final int INCOMPLETE = 3;
 
     private static final long serialVersionUID = 1;
 
@@ -41,6 +42,11 @@ public final class CommandFailure extends RuntimeException {
     /// The command was used wrongly.
     public static CommandFailure misused(String message) {
         return new CommandFailure(message, MISUSED);
+    }
+
+    /// The command has copied what it can, and has left other data out.
+    public static CommandFailure incomplete(String message) {
+        return new CommandFailure(message, INCOMPLETE);
     }
 
     public int exitCode() {

@@ -67,7 +67,7 @@ public final class EtcdMigration extends MigrateCommand {
         try (InputStream in = Files.newInputStream(file)) {
             if (in.read() == '{') {
                 addKeys(exported(file), althing, inventory);
-                inventory.omit("users and roles", "only a snapshot has them");
+                inventory.mention("users and roles", "only a snapshot has them");
                 return;
             }
         }
@@ -81,12 +81,12 @@ public final class EtcdMigration extends MigrateCommand {
             inventory.add(new EtcdParts.Users(content.users(), althing.access()));
             for (String name : althing.access().users().await()) {
                 if (content.users().stream().anyMatch(each -> each.name().equals(name))) {
-                    inventory.omit(
+                    inventory.mention(
                             "passwords of users that the cluster has already",
                             name,
                             "they keep their password here; `ctl user passwd` changes it");
                 } else {
-                    inventory.omit(
+                    inventory.mention(
                             "the absence of users that only the cluster has",
                             name,
                             "they can log in until you run `ctl user delete`");
@@ -94,7 +94,7 @@ public final class EtcdMigration extends MigrateCommand {
             }
         }
         if (content.isAuthEnabled() && !althing.access().status().await().isEnabled()) {
-            inventory.omit("that authentication is on", "run `ctl auth enable` afterwards");
+            inventory.mention("that authentication is on", "run `ctl auth enable` afterwards");
         }
     }
 
@@ -129,7 +129,7 @@ public final class EtcdMigration extends MigrateCommand {
             }
         }
         inventory.add(new EtcdParts.Pairs(lasting, althing.kv()));
-        inventory.omit("revisions and history", "clients must read again; `ctl snapshot restore` keeps them");
+        inventory.mention("revisions and history", "clients must read again; `ctl snapshot restore` keeps them");
     }
 
     @Override

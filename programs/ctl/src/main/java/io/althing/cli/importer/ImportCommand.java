@@ -1,5 +1,6 @@
 package io.althing.cli.importer;
 
+import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.CommonOptions;
@@ -28,6 +29,8 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
     private static final String PIPE = "-";
 
     private final CommonOptions commonOptions;
+    private final PermanenceOption permanence = new PermanenceOption();
+    private long leftOut;
     private String file = PIPE;
     private boolean isGuarded;
     private boolean isDry;
@@ -39,6 +42,7 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
     @Override
     public void declare(Arguments arguments) {
         commonOptions.declare(arguments);
+        permanence.declare(arguments);
         arguments.parameter("FILE", "the file, or - for standard input", value -> file = value);
         arguments.flag("--if-absent", "do not replace existing keys", value -> isGuarded = value);
         arguments.flag(
@@ -64,6 +68,10 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
             importSummary = importWriter.tally();
         }
         printSummary(importSummary);
+        if (leftOut > 0) {
+            throw CommandFailure.incomplete("left out " + leftOut + (leftOut == 1 ? " key" : " keys")
+                    + " with a lease, which would never expire here: add --make-permanent to import such keys");
+        }
         return 0;
     }
 
@@ -91,7 +99,11 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
     private void load(ImportWriter importWriter) {
         try (ImportReader entries = new ImportReader(open())) {
             for (ImportEntry each = entries.next(); each != null; each = entries.next()) {
-                importWriter.add(each);
+                if (each.hadLease() && !permanence.isGiven()) {
+                    leftOut++;
+                } else {
+                    importWriter.add(each);
+                }
             }
             importWriter.flush();
         } catch (ImportFormatException e) {
@@ -104,7 +116,7 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
         } catch (AlthingException e) {
             throw broken(importWriter, e);
         }
-        if (importWriter.tally().all() == 0) {
+        if (importWriter.tally().all() == 0 && leftOut == 0) {
             throw CommandFailure.failed(
                     "no keys found in " + (file.equals(PIPE) ? "standard input" : file) + ": nothing was written");
         }

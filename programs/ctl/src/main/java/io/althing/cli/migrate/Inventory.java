@@ -17,18 +17,27 @@ public final class Inventory {
 
     private final List<Part<?>> parts = new ArrayList<>();
     private final Map<String, Omission> omissions = new LinkedHashMap<>();
+    private long leftOut;
 
     /// Adds a part. Parts are written in this order.
     public void add(Part<?> part) {
         parts.add(part);
     }
 
-    /// Records one item that does not carry over. Items of one kind are counted.
+    /// Records one item of the source's data that is not copied, or only in part. The command then
+    /// does not exit with 0.
     ///
     /// @param kind in the plural, such as `sessions`
     /// @param name of the item, without secrets
     /// @param advice what happens instead, or what the operator can do
     public void omit(String kind, String name, String advice) {
+        leftOut++;
+        mention(kind, name, advice);
+    }
+
+    /// Names an item that the operator should know of, although no data is left out against the
+    /// operator's wish. Items of one kind are counted.
+    public void mention(String kind, String name, String advice) {
         Omission known = omissions.getOrDefault(kind, new Omission(kind, advice, 0, List.of()));
         List<String> examples = new ArrayList<>(known.examples());
         if (examples.size() < EXAMPLES_MAX) {
@@ -37,9 +46,13 @@ public final class Inventory {
         omissions.put(kind, new Omission(kind, advice, known.count() + 1, examples));
     }
 
-    /// Records something that does not carry over and is not counted, such as the history.
-    public void omit(String kind, String advice) {
+    /// Records a general limit of the migration, such as that the history is not copied.
+    public void mention(String kind, String advice) {
         omissions.putIfAbsent(kind, new Omission(kind, advice, 0, List.of()));
+    }
+
+    long leftOut() {
+        return leftOut;
     }
 
     List<Part<?>> parts() {

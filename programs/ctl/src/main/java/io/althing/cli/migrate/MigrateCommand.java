@@ -65,6 +65,11 @@ public abstract class MigrateCommand extends ClusterCommand {
         return commonOptions.terminal().variable("ALTHING_FROM_PASSWORD");
     }
 
+    /// Returns whether this run only compares, so that it needs no consent to what a copy would do.
+    protected final boolean isComparing() {
+        return isComparing;
+    }
+
     /// Closes what the reads have opened. Called once, at the end.
     protected void close() throws IOException {}
 
@@ -74,7 +79,8 @@ public abstract class MigrateCommand extends ClusterCommand {
         arguments.name(
                 system,
                 description,
-                "It can be repeated: what the cluster has already is not written again. It ends with a comparison.");
+                "It can be repeated: what the cluster has already is not written again. It ends with a comparison.",
+"Exit code: 3 if data of the source is left out.");
         arguments
                 .parameter("FILE", fileDescription, Path.class, value -> file = value)
                 .arity("0..1");
@@ -117,13 +123,14 @@ public abstract class MigrateCommand extends ClusterCommand {
             List<PartRun<?>> before = pass(inventory, "checking", Set.of());
             print(before, inventory);
             if (isComparing) {
-                requireEqual(before, 0);
+                requireEqual(before, 0, inventory);
                 return;
             }
             requireNoConflict(before);
             if (isDry) {
                 long due = sum(before, Match.MISSING) + sum(before, Match.DIFFERENT);
                 commonOptions.print("dry run: would write " + due + " items; nothing was written", "wouldWrite", due);
+                requireComplete(inventory);
                 return;
             }
             outcome = "a part may have been written: run the same command again to continue";
@@ -134,7 +141,11 @@ public abstract class MigrateCommand extends ClusterCommand {
             long written = pass(inventory, "copying", due).stream()
                     .mapToLong(PartRun::written)
                     .sum();
-            requireEqual(pass(file == null ? read(althing) : inventory, "comparing", Set.of()), written);
+            Inventory last = file == null ? read(althing) : inventory;
+            if (last.leftOut() != inventory.leftOut()) {
+                last.omissions().forEach(this::print);
+            }
+            requireEqual(pass(last, "comparing", Set.of()), written, last);
         } catch (IOException e) {
             throw CommandFailure.failed(e.getMessage() + "; " + outcome);
         } catch (UncheckedIOException e) {
@@ -173,7 +184,7 @@ public abstract class MigrateCommand extends ClusterCommand {
         }
     }
 
-    private void requireEqual(List<PartRun<?>> runs, long written) {
+    private void requireEqual(List<PartRun<?>> runs, long written, Inventory inventory) {
         long total = runs.stream().mapToLong(PartRun::total).sum();
         long equal = sum(runs, Match.EQUAL);
         String done = isComparing ? "" : "wrote " + written + " items; ";
@@ -186,11 +197,19 @@ public abstract class MigrateCommand extends ClusterCommand {
                     + (isComparing ? "" : "; stop the clients that write, and run it again with --replace"));
         }
         commonOptions.print(
-                done + "all " + total + " items of the source are equal in the cluster",
+                done + "all " + total + (inventory.leftOut() == 0 ? " items of the source" : " items that can be copied") + " are equal in the cluster",
                 "written",
                 written,
                 "compared",
                 total);
+        requireComplete(inventory);
+    }
+
+    private static void requireComplete(Inventory inventory) {
+        if (inventory.leftOut() > 0) {
+            throw CommandFailure.incomplete(inventory.leftOut() + " items of the source are left out, in whole or in"
+                    + " part: check the lines `does not carry over` before you turn the source off");
+        }
     }
 
     private static long sum(List<PartRun<?>> runs, Match match) {

@@ -19,9 +19,9 @@ record ClusterTree(Znodes znodes) implements ZnodeSource {
     }
 
     @Override
-    public List<Znode> children(String path) {
+    public List<Znode> allChildren(String path) {
         try (Stream<Znode> all = znodes.children(path, false)) {
-            return all.filter(ZnodeSource::isIncluded).toList();
+            return all.toList();
         } catch (NotFoundException _) {
             return List.of();
         }

@@ -22,6 +22,9 @@ import org.apache.zookeeper.data.Stat;
 /// The tree of a running ZooKeeper ensemble. Containers and nodes with a TTL look like persistent
 /// ones to clients.
 final class Ensemble implements ZnodeSource {
+    static final String HIDES_KINDS = "a running ZooKeeper does not show which nodes are containers or have a TTL, so"
+            + " their copies would never be deleted: copy its data directory";
+
     private static final int SESSION_MILLIS = 10_000;
 
     /// Nodes that are read at the same time.
@@ -109,7 +112,7 @@ final class Ensemble implements ZnodeSource {
     }
 
     @Override
-    public List<Znode> children(String path) throws IOException {
+    public List<Znode> allChildren(String path) throws IOException {
         List<Callable<Optional<Znode>>> reads = names(path).stream()
                 .sorted()
                 .map(name -> ZnodeSource.path(path, name))
@@ -119,7 +122,7 @@ final class Ensemble implements ZnodeSource {
         return request(path, () -> {
             List<Znode> found = new ArrayList<>();
             for (Future<Optional<Znode>> each : readers.invokeAll(reads)) {
-                each.get().filter(ZnodeSource::isIncluded).ifPresent(found::add);
+                each.get().ifPresent(found::add);
             }
             return found;
         });

@@ -1,5 +1,6 @@
 package io.althing.cli.zookeeper;
 
+import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.terminal.ProgressLine;
 import io.althing.cli.terminal.Terminal;
@@ -9,6 +10,7 @@ import java.io.IOException;
 /// Copies a tree once.
 final class ImportZnodesCommand extends MigrationCommand {
     private final ReplaceOption replaceOption = new ReplaceOption();
+    private final PermanenceOption permanence = new PermanenceOption();
 
     ImportZnodesCommand(Terminal terminal) {
         super(terminal);
@@ -22,12 +24,16 @@ final class ImportZnodesCommand extends MigrationCommand {
                 "Copy the tree of a ZooKeeper server (3.5 to 3.9) to the cluster, with data, ACLs and Stat.",
                 "Sessions and ephemeral nodes are not copied.");
         replaceOption.declare(arguments);
+        permanence.declare(arguments);
     }
 
     @Override
     void execute(Althing althing, ClusterTree cluster) throws IOException {
         try (ZnodeSource source = sourceOptions.open(commonOptions.timeout());
                 ProgressLine progressLine = new ProgressLine(commonOptions.terminal(), "importing")) {
+            if (source instanceof Ensemble) {
+ permanence.require(Ensemble.HIDES_KINDS);
+ }
             replaceOption.begin(cluster, source);
             ZnodeWriter writer =
                     new ZnodeWriter(althing.znodes(), written -> progressLine.at(0, 0, written + " nodes"));

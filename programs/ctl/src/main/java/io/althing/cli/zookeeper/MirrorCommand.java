@@ -1,5 +1,6 @@
 package io.althing.cli.zookeeper;
 
+import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
 import io.althing.cli.terminal.Terminal;
@@ -12,6 +13,7 @@ import java.time.Duration;
 /// Copies a tree and its changes, until it is stopped.
 final class MirrorCommand extends MigrationCommand {
     private final ReplaceOption replaceOption = new ReplaceOption();
+    private final PermanenceOption permanence = new PermanenceOption();
     private int periodSeconds = 60;
 
     MirrorCommand(Terminal terminal) {
@@ -24,8 +26,10 @@ final class MirrorCommand extends MigrationCommand {
         arguments.name(
                 "mirror",
                 "Copy the tree of a running ZooKeeper ensemble to the cluster, and then its changes, until Ctrl-C.",
-                "Sessions and ephemeral nodes are not copied. Containers and nodes with a TTL become persistent.");
+                "Sessions and ephemeral nodes are not copied. Containers and nodes with a TTL become persistent,"
+ + " so the command needs --make-permanent.");
         replaceOption.declare(arguments);
+        permanence.declare(arguments);
         arguments.option(
                 "--compare-every",
                 "SECONDS",
@@ -44,6 +48,7 @@ final class MirrorCommand extends MigrationCommand {
         while (true) {
             try (Ensemble ensemble = sourceOptions.connect(commonOptions.timeout())) {
                 if (!hasBegun) {
+permanence.require(Ensemble.HIDES_KINDS);
                     replaceOption.begin(cluster, ensemble);
                     hasBegun = true;
                 }

@@ -19,7 +19,12 @@ interface ZnodeSource extends AutoCloseable {
     Optional<Znode> find(String path) throws IOException;
 
     /// Returns the children of a node, ordered by name; none if there is no such node.
-    List<Znode> children(String path) throws IOException;
+    default List<Znode> children(String path) throws IOException {
+        return allChildren(path).stream().filter(ZnodeSource::isIncluded).toList();
+    }
+
+    /// Like [#children], but also returns the ephemeral nodes.
+    List<Znode> allChildren(String path) throws IOException;
 
     /// Returns what this is, for people.
     String description();

@@ -104,14 +104,13 @@ final class ZooKeeperDataDirectory implements ZnodeSource {
     }
 
     @Override
-    public List<Znode> children(String path) {
+    public List<Znode> allChildren(String path) {
         DataNode parent = tree.getNode(path);
         return parent == null
                 ? List.of()
                 : parent.getChildren().stream()
                         .sorted()
                         .flatMap(name -> find(ZnodeSource.path(path, name)).stream())
-                        .filter(ZnodeSource::isIncluded)
                         .toList();
     }
 

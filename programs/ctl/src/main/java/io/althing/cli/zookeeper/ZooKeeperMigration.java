@@ -1,5 +1,6 @@
 package io.althing.cli.zookeeper;
 
+import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.MigrateCommand;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `migrate from zookeeper`.
 public final class ZooKeeperMigration extends MigrateCommand {
+    private final PermanenceOption permanence = new PermanenceOption();
     private @Nullable Path logs;
     private List<String> logins = List.of();
 
@@ -34,6 +36,7 @@ public final class ZooKeeperMigration extends MigrateCommand {
     @Override
     public void declare(Arguments arguments) {
         super.declare(arguments);
+        permanence.declare(arguments);
         arguments.option(
                 "--log-dir", "DIR", "dataLogDir of the server, if it has one", Path.class, value -> logs = value);
         arguments.list(
@@ -51,12 +54,12 @@ public final class ZooKeeperMigration extends MigrateCommand {
 
     @Override
     protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
+        if (!isComparing()) {
+            permanence.require(Ensemble.HIDES_KINDS);
+        }
         try (Ensemble ensemble = SourceOptions.connect(address, logins, commonOptions.timeout())) {
             read(ensemble, althing, inventory);
         }
-        inventory.omit(
-                "the kind of containers and of nodes with a TTL",
-                "they become persistent, because only the data directory shows the kind");
     }
 
     private static void read(ZnodeSource source, Althing althing, Inventory inventory) throws IOException {
@@ -64,11 +67,17 @@ public final class ZooKeeperMigration extends MigrateCommand {
                 new ArrayList<>(source.find(ZnodeSource.ROOT).stream().toList());
         for (int i = 0; i < nodes.size(); i++) {
             if (nodes.get(i).stat().childCount() > 0) {
-                nodes.addAll(source.children(nodes.get(i).path()));
+                for (Znode child : source.allChildren(nodes.get(i).path())) {
+                    if (ZnodeSource.isIncluded(child)) {
+                        nodes.add(child);
+                    } else if (child.kind() == Znode.Kind.EPHEMERAL) {
+                        inventory.omit("ephemeral nodes", child.path(), "their clients create them again");
+                    }
+                }
             }
         }
         inventory.add(new Nodes(nodes, new ClusterTree(althing.znodes()), source.description()));
-        inventory.omit("sessions and ephemeral nodes", "clients open new sessions and create these nodes again");
+        inventory.mention("sessions", "clients open new sessions");
     }
 
     /// @param items parents before their children

@@ -83,6 +83,10 @@ class ConsulMigrationTest {
                                 + "'Check':{'Name':'up','Status':'passing','ServiceID':'db'}}")
                 .forEach(request -> consul.ok(MANAGEMENT, request));
         IntStream.range(0, 100).forEach(i -> consul.ok(MANAGEMENT, "PUT kv/app/" + i + " v" + i));
+        for (String behavior : List.of("delete", "release")) {
+            String session = field(consul.ok(MANAGEMENT, "PUT session/create {'Behavior':'" + behavior + "'}"), "ID");
+            consul.ok(MANAGEMENT, "PUT kv/held/" + behavior + "?acquire=" + session + " me");
+        }
         String gone = field(consul.ok(MANAGEMENT, policy("gone", "")), "ID");
         String token = consul.ok(
                 MANAGEMENT,
@@ -112,12 +116,15 @@ class ConsulMigrationTest {
                         .contains("is damaged", "nothing was written");
             }
             assertThat(migrate(member, 1, secret, running)).contains("403", "nothing was written");
-            assertThat(migrate(member, 0, MANAGEMENT, running + " --dry-run"))
-                    .contains("would write 114 items", "sessions and their locks (1: leader on m0)");
+            assertThat(migrate(member, 3, MANAGEMENT, running + " --dry-run"))
+                    .contains("would write 115 items", "sessions and their locks (3: ", "(1: held/delete)");
 
-            assertThat(migrate(member, 0, "", export.toString())).contains("wrote 11 items");
-            assertThat(migrate(member, 0, "", snapshot.toString())).contains("wrote 103 items; all 114 items");
-            assertThat(migrate(member, 0, MANAGEMENT, running)).contains("wrote 0 items; all 114 items");
+            assertThat(migrate(member, 1, "", export.toString())).contains("--make-permanent", "nothing was written");
+            assertThat(migrate(member, 0, "", export + " --make-permanent")).contains("wrote 11 items");
+            assertThat(migrate(member, 3, "", snapshot.toString())).contains("wrote 104 items; all 115 items");
+            assertThat(migrate(member, 3, MANAGEMENT, running)).contains("wrote 0 items; all 115 items");
+            assertThat(member.send(MANAGEMENT, "GET kv/held/delete").statusCode()).isEqualTo(404);
+            assertThat(member.ok(MANAGEMENT, "GET kv/held/release?raw")).isEqualTo("me");
 
             assertThat(member.ok(secret, "GET kv/app/2?raw")).isEqualTo("v2");
             assertThat(member.send(secret, "GET kv/app/secret").statusCode()).isEqualTo(403);
@@ -129,12 +136,12 @@ class ConsulMigrationTest {
                     MANAGEMENT,
                     "PUT acl/token/" + field(consul.ok(secret, "GET acl/token/self"), "AccessorID") + " {}");
             assertThat(migrate(member, 1, MANAGEMENT, running)).contains("other content for tokens: ", "keys: app/2");
-            assertThat(migrate(member, 0, MANAGEMENT, running + " --replace")).contains("wrote 2 items");
+            assertThat(migrate(member, 3, MANAGEMENT, running + " --replace")).contains("wrote 2 items");
             assertThat(member.send(secret, "GET kv/app/2").statusCode()).isEqualTo(403);
 
             String revoked = field(consul.ok(secret, "GET acl/token/self"), "AccessorID");
             consul.ok(MANAGEMENT, "DELETE acl/token/" + revoked);
-            assertThat(migrate(member, 0, MANAGEMENT, running)).contains("only the cluster has (1: " + revoked);
+            assertThat(migrate(member, 3, MANAGEMENT, running)).contains("only the cluster has (1: " + revoked);
         }
     }
 }

@@ -122,10 +122,10 @@ final class ApolloData {
                             .map(found -> Part.Match.of(true, found.value().equals(Bytes.of(each.getValue()))))
                             .orElse(Part.Match.MISSING),
                     each -> althing.kv().put(each.getKey(), each.getValue()).await()));
-            inventory.omit("the demand for signatures", "give each application a user, and turn authentication on");
+            inventory.mention("the demand for signatures", "give each application a user, and turn authentication on");
         }
-        inventory.omit("history and comments", "each namespace begins with one release");
-        inventory.omit("users and permissions", "create them with `ctl user` and `ctl role`");
+        inventory.mention("history and comments", "each namespace begins with one release");
+        inventory.mention("users and permissions", "create them with `ctl user` and `ctl role`");
     }
 
     private static boolean isSame(ConfigFile found, ConfigFile wanted) {

@@ -64,8 +64,8 @@ public final class ApolloMigration extends MigrateCommand {
         var data = new ApolloData(organisation);
         PortalExport.read(file, data);
         data.addTo(inventory, althing);
-        inventory.omit("access keys and gray releases", "an export has none: use --from for the keys");
-        inventory.omit(
+        inventory.mention("access keys and gray releases", "an export has none: use --from for the keys");
+        inventory.mention(
                 "the difference of edited and released items",
                 "an export has the edited ones, and all of them are released here: use --from for the releases");
     }
@@ -86,7 +86,7 @@ public final class ApolloMigration extends MigrateCommand {
             throw new IOException("a release of the source is no JSON", e);
         }
         data.addTo(inventory, althing);
-        inventory.omit("items that are not released", "release them before the move, or edit them again");
+        inventory.mention("items that are not released", "release them before the move, or edit them again");
     }
 
     private static Set<String> apps(JsonServer source) throws IOException {
@@ -112,7 +112,7 @@ public final class ApolloMigration extends MigrateCommand {
             if (text(key, "enabled").equals("true")) {
                 data.addAccessKey(environment, app, text(key, "id"), text(key, "secret"));
             } else {
-                inventory.omit("access keys that are disabled", app, "they stay invalid");
+                inventory.mention("access keys that are disabled", app, "they stay invalid");
             }
         }
         for (JsonElement listed : list(source.get(path + "/clusters", Map.of()), "clusters")) {

@@ -61,7 +61,7 @@ record AclPart(String kind, String noun, List<JsonObject> items, ConsulHttp targ
         Set<String> inSource = data.tokens().stream().map(AclPart::name).collect(Collectors.toSet());
         for (JsonObject token : target.list("acl/tokens")) {
             if (!inSource.contains(name(token))) {
-                inventory.omit(
+                inventory.mention(
                         "the absence of tokens that only the cluster has",
                         name(token),
                         "they stay valid until you run `consul acl token delete` at a member");

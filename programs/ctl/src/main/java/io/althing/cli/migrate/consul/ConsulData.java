@@ -1,5 +1,7 @@
 package io.althing.cli.migrate.consul;
 
+import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param registrations each with `Node` and `Address`, and perhaps a `Service` or a `Check`
 record ConsulData(
         List<JsonObject> keys,
+        List<JsonObject> sessions,
         List<JsonObject> queries,
         List<JsonObject> policies,
         List<JsonObject> roles,
@@ -27,7 +30,18 @@ record ConsulData(
                 new ArrayList<>(),
                 new ArrayList<>(),
                 new ArrayList<>(),
+                new ArrayList<>(),
                 new ArrayList<>());
+    }
+
+    /// Returns whether a key stays when the session that holds it ends. A session that is not listed
+    /// has ended since the key was read, and may have deleted it.
+    Predicate<JsonObject> outlivesItsSession() {
+        Set<String> releasing = sessions.stream()
+                .filter(session -> !text(session, "Behavior").equals("delete"))
+                .map(session -> text(session, "ID"))
+                .collect(Collectors.toSet());
+        return key -> text(key, "Session").isEmpty() || releasing.contains(text(key, "Session"));
     }
 
     /// Returns a field as text; empty if there is none.

@@ -37,13 +37,19 @@ final class ConsulFiles {
 
     private ConsulFiles() {}
 
+    /// @param ifExport is called after an export was read, which does not show sessions
     /// @throws IOException if the file is damaged or not Consul's
-    static ConsulData read(Path file, Inventory inventory) throws IOException {
+    static ConsulData read(Path file, Inventory inventory, Runnable ifExport) throws IOException {
         try (var in = new BufferedInputStream(Files.newInputStream(file))) {
             in.mark(1);
             boolean isSnapshot = in.read() == GZIP_FIRST_BYTE;
             in.reset();
-            return isSnapshot ? snapshot(archive(new GZIPInputStream(in)), inventory) : export(in, inventory);
+            if (isSnapshot) {
+                return snapshot(archive(new GZIPInputStream(in)), inventory);
+            }
+            ConsulData data = export(in, inventory);
+            ifExport.run();
+            return data;
         } catch (IOException
                 | JsonParseException
                 | IllegalStateException
@@ -81,7 +87,7 @@ final class ConsulFiles {
                     Base64.getEncoder().encodeToString(Base64.getDecoder().decode(ConsulData.text(entry, "value"))));
             data.keys().add(key);
         }
-        inventory.omit(
+        inventory.mention(
                 "tokens, policies, queries and the catalog", "an export has only keys: use a snapshot or --from");
         return data;
     }
@@ -129,7 +135,7 @@ final class ConsulFiles {
         switch (type) {
             case 0 -> data.registrations().add(record);
             case 2 -> data.keys().add(record);
-            case 3 -> ConsulMigration.omitSession(record, inventory);
+            case 3 -> data.sessions().add(record);
             case 4, 17 -> data.tokens().add(record);
             case 7 -> data.queries().add(record);
             case 19 -> data.policies().add(record);

@@ -1,5 +1,7 @@
 package io.althing.cli.migrate.consul;
 
+import io.althing.cli.command.PermanenceOption;
+import java.util.function.Predicate;
 import static io.althing.cli.migrate.consul.ConsulData.text;
 
 import com.google.gson.JsonObject;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// `migrate from consul`.
 public final class ConsulMigration extends MigrateCommand {
     private final TargetPort targetPort = new TargetPort(commonOptions, "consul", "http", 8500);
+    private final PermanenceOption permanence = new PermanenceOption();
     private boolean isWithoutAcls;
     private @Nullable HttpClient client;
 
@@ -43,6 +46,7 @@ public final class ConsulMigration extends MigrateCommand {
     public void declare(Arguments arguments) {
         super.declare(arguments);
         targetPort.declare(arguments);
+        permanence.declare(arguments);
         arguments.flag("--without-acls", "leave policies, roles and tokens out", value -> isWithoutAcls = value);
     }
 
@@ -67,7 +71,14 @@ public final class ConsulMigration extends MigrateCommand {
 
     @Override
     protected void readFile(Path file, Althing althing, Inventory inventory) throws IOException {
-        add(ConsulFiles.read(file, inventory), inventory);
+        add(ConsulFiles.read(file, inventory, this::requireConsentToExport), inventory);
+    }
+
+    private void requireConsentToExport() {
+        if (!isComparing()) {
+            permanence.require("an export does not show which keys a session will delete, such as leader keys: use a"
+                    + " file of `consul snapshot save` or --from");
+        }
     }
 
     @Override
@@ -84,7 +95,7 @@ public final class ConsulMigration extends MigrateCommand {
             }
             data.keys().addAll(source.list("kv/?recurse&consistent"));
             data.queries().addAll(source.list("query"));
-            source.list("session/list").forEach(session -> omitSession(session, inventory));
+            data.sessions().addAll(source.list("session/list"));
             for (JsonObject node : source.list("catalog/nodes")) {
                 data.registrations().addAll(source.registrationsOf(text(node, "Node")));
             }
@@ -112,13 +123,6 @@ public final class ConsulMigration extends MigrateCommand {
         source.list("acl/auth-methods").forEach(method -> omitAuthMethod(method, inventory));
     }
 
-    static void omitSession(JsonObject session, Inventory inventory) {
-        inventory.omit(
-                "sessions and their locks",
-                text(session, "Name") + " on " + text(session, "Node"),
-                "clients acquire them again");
-    }
-
     static void omitAuthMethod(JsonObject method, Inventory inventory) {
         inventory.omit("auth methods and binding rules", text(method, "Name"), "give their clients tokens");
     }
@@ -131,7 +135,7 @@ public final class ConsulMigration extends MigrateCommand {
             throw targetPort.notAMember();
         }
         if (!data.tokens().isEmpty() && isWithoutAcls) {
-            inventory.omit("policies, roles and tokens", "--without-acls leaves them out");
+            inventory.mention("policies, roles and tokens", "--without-acls leaves them out");
         } else if (!data.tokens().isEmpty()) {
             if (!target.hasAcls()) {
                 throw new IOException("Consul has ACL tokens, and the cluster's authentication is off: run `ctl auth"
@@ -139,24 +143,38 @@ public final class ConsulMigration extends MigrateCommand {
             }
             AclPart.of(data, target, inventory).forEach(inventory::add);
             AclPart.reportOtherTokens(data, target, inventory);
-            inventory.omit(
+            inventory.mention(
                     "default_policy = allow and the default tokens of agents",
                     "what no rule allows is denied: give the anonymous token a policy");
         }
-        List<JsonObject> keys = new ArrayList<>();
+        inventory.add(new Entries(keys(data, inventory), target));
+        inventory.add(new Queries(queries(data, inventory), target));
+        inventory.add(new Registrations(external(data, inventory), target));
+        inventory.mention(
+                "indexes of keys and IDs of prepared queries", "clients must read again, and call queries by name");
+        inventory.mention("intentions, configuration entries and certificates", "there is no service mesh");
+    }
+
+    private static List<JsonObject> keys(ConsulData data, Inventory inventory) {
+        for (JsonObject session : data.sessions()) {
+            inventory.mention(
+                    "sessions and their locks",
+                    text(session, "Name") + " on " + text(session, "Node"),
+                    "clients acquire them again");
+        }
+        Predicate<JsonObject> outlivesItsSession = data.outlivesItsSession();
+        List<JsonObject> moved = new ArrayList<>();
         for (JsonObject key : data.keys()) {
             if (text(key, "Key").startsWith("/")) {
                 inventory.omit("keys that begin with a slash", text(key, "Key"), "rename them first");
+            } else if (!outlivesItsSession.test(key)) {
+                inventory.omit(
+                        "keys that are deleted with their session", text(key, "Key"), "their clients write them again");
             } else {
-                keys.add(Entries.essence(key));
+                moved.add(Entries.essence(key));
             }
         }
-        inventory.add(new Entries(keys, target));
-        inventory.add(new Queries(queries(data, inventory), target));
-        inventory.add(new Registrations(external(data, inventory), target));
-        inventory.omit(
-                "indexes of keys and IDs of prepared queries", "clients must read again, and call queries by name");
-        inventory.omit("intentions, configuration entries and certificates", "there is no service mesh");
+        return moved;
     }
 
     private static List<JsonObject> queries(ConsulData data, Inventory inventory) {

@@ -75,7 +75,7 @@ public final class NacosMigration extends MigrateCommand {
             throw new IOException(e.getMessage(), e);
         }
         addFiles(entries.stream().map(each -> new NacosServer.File(id, each)).toList(), inventory);
-        inventory.omit("instances and the name of the namespace", "an export has none: use --from");
+        inventory.mention("instances and the name of the namespace", "an export has none: use --from");
     }
 
     @Override
@@ -115,7 +115,7 @@ public final class NacosMigration extends MigrateCommand {
         } catch (JsonServer.Refused _) {
             // The user may not search all namespaces, or this version takes no pattern for them.
         }
-        inventory.omit(unseen, "if clients use one, name it with --namespace");
+        inventory.mention(unseen, "if clients use one, name it with --namespace");
         return ids;
     }
 
@@ -161,8 +161,8 @@ public final class NacosMigration extends MigrateCommand {
         }
         inventory.add(
                 new SingleItems<>("files", moved, NacosMigration::name, this::compare, each -> target().write(each)));
-        inventory.omit("history, beta releases and tags", "end beta releases before the move");
-        inventory.omit("users and roles", "create them with `ctl user` and `ctl role`");
+        inventory.mention("history, beta releases and tags", "end beta releases before the move");
+        inventory.mention("users and roles", "create them with `ctl user` and `ctl role`");
     }
 
     private static String name(NacosServer.File file) {
@@ -194,7 +194,7 @@ public final class NacosMigration extends MigrateCommand {
                         .orElse(Match.MISSING),
                 each -> target().write(each)));
         if (!instances.isEmpty()) {
-            inventory.omit("health checks of persistent instances", "each keeps the health that it has now");
+            inventory.mention("health checks of persistent instances", "each keeps the health that it has now");
         }
     }
 

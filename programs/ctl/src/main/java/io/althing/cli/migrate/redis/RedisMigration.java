@@ -1,5 +1,6 @@
 package io.althing.cli.migrate.redis;
 
+import java.util.Optional;
 import static io.althing.cli.migrate.redis.RespConnection.command;
 
 import io.althing.cli.command.Arguments;
@@ -26,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// `migrate from redis`.
 public final class RedisMigration extends MigrateCommand {
     private static final Set<String> TYPES = Set.of("string", "list", "hash", "zset");
-    private static final Pattern DATABASE = Pattern.compile("^db(\\d+):", Pattern.MULTILINE);
+    private static final Pattern DATABASE = Pattern.compile("^db(\\d+):.*", Pattern.MULTILINE);
+
+    /// How Redis and Valkey count the hashes of a database that have fields with a time to live.
+    private static final Pattern EXPIRING_FIELDS = Pattern.compile("(subexpiry|keys_with_volatile_items)=[1-9]");
 
     /// A key is written in one transaction, so that it is never there in part.
     private static final int KEY_BYTES_MAX = 1 << 20;
@@ -78,14 +82,45 @@ public final class RedisMigration extends MigrateCommand {
         try (var source = new RespConnection(uri, targetPort.tls(), user, sourcePassword(), commonOptions.timeout())) {
             String info = source.ask(command("INFO")).getFirst().utf8();
             if (info.contains("cluster_enabled:1")) {
-                inventory.omit("keys of other shards", "run this for each master of the Redis Cluster");
+                inventory.omit("keys of the other shards", "all but those at " + uri.getHost(), "run this for each master of the Redis Cluster");
             }
             for (Matcher found = DATABASE.matcher(info); found.find(); ) {
-                entries.addAll(scan(source, Integer.parseInt(found.group(1))));
+                boolean hasExpiringFields = EXPIRING_FIELDS.matcher(found.group()).find();
+                for (RedisEntry entry : scan(source, Integer.parseInt(found.group(1)))) {
+                    if (hasExpiringFields && entry.type().equals("hash")) {
+                        lastingPartOf(entry, source, inventory).ifPresent(entries::add);
+                    } else {
+                        entries.add(entry);
+                    }
+                }
             }
         }
         add(entries, inventory);
-        inventory.omit("times to live of single fields of hashes", "the fields stay until they are deleted");
+    }
+
+    /// Returns a hash without the fields that expire, which would stay for ever in the cluster.
+    private static Optional<RedisEntry> lastingPartOf(RedisEntry hash, RespConnection source, Inventory inventory)
+            throws IOException {
+        int fields = hash.content().size() / 2;
+        List<Bytes> request = new ArrayList<>(command("HPTTL", hash.key(), "FIELDS", fields));
+        for (int i = 0; i < fields; i++) {
+            request.add(hash.content().get(2 * i));
+        }
+        List<Bytes> timesToLive = source.ask(request);
+        List<Bytes> lasting = new ArrayList<>();
+        for (int i = 0; i < timesToLive.size(); i++) {
+            if (timesToLive.get(i).utf8().equals("-1")) {
+                lasting.addAll(hash.content().subList(2 * i, 2 * i + 2));
+            } else {
+                inventory.omit(
+                        "fields of hashes that expire",
+                        hash.content().get(2 * i) + " of " + hash.name(),
+                        "in the cluster, only whole keys expire");
+            }
+        }
+        return lasting.isEmpty()
+                ? Optional.empty()
+                : Optional.of(RedisEntry.of(hash.database(), hash.key(), "hash", lasting, hash.expiresMillis()));
     }
 
     private Collection<RedisEntry> scan(RespConnection source, int database) throws IOException {
@@ -130,7 +165,7 @@ public final class RedisMigration extends MigrateCommand {
             }
         }
         inventory.add(new Entries(moved, target));
-        inventory.omit("users, scripts and functions", "add users with `ctl user`; clients load their scripts again");
+        inventory.mention("users, scripts and functions", "add users with `ctl user`; clients load their scripts again");
     }
 
     @Override

@@ -112,10 +112,10 @@ public final class RocketMqMigration extends MigrateCommand {
                 each -> admin.seekOffsets(each.topic(), each.group(), each.offsets())
                         .await()));
         inventory.add(delayed);
-        inventory.omit("messages that all groups have consumed", "a new group begins with the oldest copy");
-        inventory.omit("open transactions, and messages that POP consumers hold", "stop the clients in order first");
-        inventory.omit("offsets of broadcasting consumers", "they begin with the oldest copy");
-        inventory.omit("access keys", "create users with ctl user add");
+        inventory.mention("messages that all groups have consumed", "a new group begins with the oldest copy");
+        inventory.mention("open transactions, and messages that POP consumers hold", "stop the clients in order first");
+        inventory.mention("offsets of broadcasting consumers", "they begin with the oldest copy");
+        inventory.mention("access keys", "create users with ctl user add");
     }
 
     /// Returns null if there is no such topic or group.

@@ -92,7 +92,7 @@ final class SourceCatalog {
             return;
         }
         if (skipped.contains(name)) {
-            inventory.omit("skipped topics", name, "--skip names them");
+            inventory.mention("skipped topics", name, "--skip names them");
             return;
         }
         var queues = new ArrayList<ReadQueue>();
