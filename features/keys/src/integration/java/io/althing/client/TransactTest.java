@@ -1,5 +1,9 @@
 package io.althing.client;
 
+import io.althing.client.kv.Transaction;
+import io.althing.client.kv.Put;
+import io.althing.client.keys.KeyTransaction;
+import java.util.function.Function;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -294,5 +298,43 @@ class TransactTest {
                 .isInstanceOf(ConflictException.class)
                 .hasMessageContaining("nothing was written");
         assertThat(kv.get("mine").await()).isEmpty();
+    }
+
+    private void setBoth(int a, int b) {
+        kv.commit(Transaction.of(Put.of("a", "" + a), Put.of("b", "" + b))).await();
+    }
+
+    @Test
+    void aPessimisticBodyIsRepeatedBeforeItSeesAStateThatNeverExisted() {
+        for (var secondRead : List.<Function<KeyTransaction, KeyValue>>of(
+                tx -> tx.getForUpdate("b").orElseThrow(),
+                tx -> {
+                    tx.put("c", "moves the snapshot");
+                    return tx.scan(Keys.between(Bytes.of("b"), Bytes.of("c"))).getFirst();
+                })) {
+            setBoth(50, 50);
+            AtomicInteger attempts = new AtomicInteger();
+            String seen = althing.transact(LOCKING.withAttemptsMax(2), tx -> {
+                int a = Integer.parseInt(tx.getForUpdate("a").orElseThrow().value().utf8());
+                if (attempts.getAndIncrement() == 0) {
+                    setBoth(40, 60);
+                }
+                int b = Integer.parseInt(secondRead.apply(tx).value().utf8());
+                assertThat(a + b).isEqualTo(100);
+                return a + " " + b;
+            });
+            assertThat(seen).isEqualTo("40 60");
+        }
+    }
+
+    @Test
+    void aPessimisticBodyIsNotRepeatedForAChangeOfAKeyThatItLocksLater() {
+        setBoth(50, 50);
+        althing.transact(LOCKING, tx -> {
+            tx.getForUpdate("a");
+            kv.delete("b").await();
+            assertThat(tx.getForUpdate("b")).isEmpty();
+            return null;
+        });
     }
 }

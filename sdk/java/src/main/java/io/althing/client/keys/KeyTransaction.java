@@ -16,7 +16,7 @@ import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Keys;
 import io.althing.client.kv.Put;
 import io.althing.client.messaging.NewMessage;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -42,7 +42,7 @@ public final class KeyTransaction {
     private final CommitKeysRequest.Builder commit = CommitKeysRequest.newBuilder();
 
     /// The keys that this attempt has read, with an empty value for each key that did not exist.
-    private final Map<Bytes, Optional<KeyValue>> seen = new HashMap<>();
+    private final Map<Bytes, Optional<KeyValue>> seen = new LinkedHashMap<>();
 
     /// The keys that must be unchanged at the commit, besides those that were read and written.
     private final Set<Bytes> guarded = new TreeSet<>();
@@ -53,6 +53,10 @@ public final class KeyTransaction {
 
     /// 0 until the first read.
     private long snapshot;
+
+    /// A snapshot at which all keys in [#seen] had the values that the body has received; 0 until the
+    /// first read. It falls behind [#snapshot] when a lock advances that.
+    private long consistentSnapshot;
 
     /// Whether something was read without a lock. Until then, each acquired lock advances the
     /// snapshot.
@@ -258,7 +262,40 @@ public final class KeyTransaction {
     }
 
     private ReadKeysResponse read(Keys keys, int limit) {
+        ReadKeysResponse page = readAt(snapshot, keys, limit);
+        snapshot = page.getSnapshot();
+        if (snapshot != consistentSnapshot && (seen.isEmpty() || !wasTheSameBefore(keys, page))) {
+            requireSeenUnchanged();
+            consistentSnapshot = snapshot;
+        }
+        return page;
+    }
+
+    /// Returns whether a single key was the same at [#consistentSnapshot]. This is the usual case, and
+    /// saves reading all earlier keys again.
+    private boolean wasTheSameBefore(Keys keys, ReadKeysResponse page) {
+        return keys.end().isEmpty()
+                && (page.getKeysCount() == 0
+                        ? readAt(consistentSnapshot, keys, 1).getKeysCount() == 0
+                        : page.getKeys(0).getRevision() <= consistentSnapshot);
+    }
+
+    /// A lock does not stop a plain write. Without this check, the body could see one key before such a
+    /// write and another key after it.
+    private void requireSeenUnchanged() {
+        seen.forEach((key, known) -> {
+            ReadKeysResponse now = readAt(snapshot, Keys.one(key), 1);
+            long revision = now.getKeysCount() == 0 ? 0 : now.getKeys(0).getRevision();
+            if (revision != known.map(KeyValue::modRevision).orElse(0L)) {
+                throw fail(KeyFailures.conflict(
+                        "another write has changed the key '" + key + "' since the transaction read it", null));
+            }
+        });
+    }
+
+    private ReadKeysResponse readAt(long at, Keys keys, int limit) {
         return read(ReadKeysRequest.newBuilder()
+                .setSnapshot(at)
                 .setKey(keys.from().toByteString())
                 .setRangeEnd(keys.end().toByteString())
                 .setLimit(limit));
@@ -266,9 +303,7 @@ public final class KeyTransaction {
 
     private ReadKeysResponse read(ReadKeysRequest.Builder request) {
         try {
-            ReadKeysResponse page = run.read(request.setSnapshot(snapshot).build());
-            snapshot = page.getSnapshot();
-            return page;
+            return run.read(request.build());
         } catch (AlthingException e) {
             throw fail(e);
         }
@@ -303,7 +338,7 @@ public final class KeyTransaction {
             return;
         }
         if (snapshot == 0) {
-            read(ReadKeysRequest.newBuilder());
+            snapshot = read(ReadKeysRequest.newBuilder()).getSnapshot();
         }
         writes.keySet().stream().filter(seen::containsKey).forEach(guarded::add);
         if (run.keyspace.isSharded() && !run.hasLocks()) {

@@ -1,5 +1,6 @@
 package io.althing.chaos.keys;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -88,6 +89,21 @@ class ShardedKeysTest {
         put("sharded", "apart");
         althing.kv().put("apart", "plain").await();
         assertThat(get("apart")).isEqualTo("sharded");
+    }
+
+    @Test
+    void aPessimisticBodySeesOneStateOfBothClusters() {
+        put("before", "half", "other half");
+        var seen = new ArrayList<String>();
+        var attempts = new AtomicInteger();
+        althing.shards().transact(TransactOptions.defaults().withTimeout(Duration.ofMinutes(1)).pessimistic(), tx -> {
+            Bytes first = tx.getForUpdate("half").orElseThrow().value();
+            if (attempts.getAndIncrement() == 0) {
+                put("after", "half", "other half");
+            }
+            return seen.add(first.utf8() + " " + tx.getForUpdate("other half").orElseThrow().value().utf8());
+        });
+        assertThat(seen).containsExactly("after after");
     }
 
     @Test
