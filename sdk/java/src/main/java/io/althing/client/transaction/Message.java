@@ -9,8 +9,8 @@ import io.althing.client.kv.Bytes;
 /// Message.to(Target.worker("mail", "order-created")).body("{\"order\": 17}")
 /// ```
 ///
-/// @param id an id that is unique in the cluster, of 1 to 128 characters. Messages with the same id
-///     count as the same message.
+/// @param id an id that is unique in the cluster, of 1 to 128 characters. Sending the same message
+///     again has no effect, and a different message with this id is rejected.
 /// @param body the payload; at most 65,536 bytes
 /// @param key the order key, of at most 128 characters; empty if the order does not matter.
 ///     Messages from an outbox that have the same key arrive in order. A topic also uses it as the

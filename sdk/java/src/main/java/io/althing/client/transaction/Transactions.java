@@ -87,7 +87,7 @@ public final class Transactions implements AutoCloseable {
     /// [io.althing.client.transaction.jdbc.MessageSender].
     ///
     /// Fails with [RefusedException] and the reason `EXISTS` if its id is that of something else,
-    /// such as a saga.
+    /// such as a saga, or a message with another target or body.
     public Answer<String> send(Message message) {
         BranchSpec branch = message.toBranch().toWire(List.of());
         CompletableFuture<String> sent = new CompletableFuture<>();
@@ -95,7 +95,7 @@ public final class Transactions implements AutoCloseable {
             if (failure == null) {
                 sent.complete(message.id());
             } else if (failure instanceof RefusedException refusal && EXISTS.equals(refusal.reason())) {
-                completeIfSent(message.id(), refusal, sent);
+                completeIfSent(message, refusal, sent);
             } else {
                 sent.completeExceptionally(failure);
             }
@@ -103,16 +103,18 @@ public final class Transactions implements AutoCloseable {
         return new Answer<>(sent, rpc.callbacks());
     }
 
-    /// Handles a duplicate id. The send succeeds if the id belongs to a message that is being or
-    /// was delivered, because the same message may have been sent before with other options.
-    private void completeIfSent(String id, RefusedException refusal, CompletableFuture<String> sent) {
+    /// Handles a duplicate id. The send succeeds if the id belongs to an equal message that is being
+    /// or was delivered, because the message may have been sent before with other options.
+    private void completeIfSent(Message message, RefusedException refusal, CompletableFuture<String> sent) {
+        String id = message.id();
         describe(id).directly((found, failure) -> {
             if (found == null) {
                 sent.completeExceptionally(failure == null ? refusal : failure);
                 return;
             }
             boolean isDelivered = found.state() == State.COMMITTING || found.state() == State.COMMITTED;
-            if (isDelivered && found.summary().kind() == TransactionKind.MESSAGE) {
+            if (isDelivered && found.summary().kind() == TransactionKind.MESSAGE
+                    && found.branches().stream().map(BranchDescription::branch).toList().equals(List.of(Branch.of(message.toBranch().toWire(List.of()))))) {
                 sent.complete(id);
             } else {
                 sent.completeExceptionally(refusal);

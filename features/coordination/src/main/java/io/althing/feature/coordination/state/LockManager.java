@@ -1,5 +1,6 @@
 package io.althing.feature.coordination.state;
 
+import io.althing.platform.state.Refusal;
 import static io.althing.feature.coordination.state.CoordinationTables.CANCELLED;
 import static io.althing.feature.coordination.state.CoordinationTables.FORCED_RELEASES;
 import static io.althing.feature.coordination.state.CoordinationTables.HOLDS;
@@ -62,10 +63,13 @@ final class LockManager {
         }
         var queued = WAITS.get(keys, ask.ownerId());
         if (queued != null && queued.ask().request() == ask.request()) {
+            requireRepetition(queued.ask().resources().equals(ask.resources()));
             return new CoordinationResponse.Waiting(queued.place());
         }
         var already = queries.granted(ask.ownerId(), ask.request(), ask.resources());
         if (already != null) {
+            requireRepetition(ask.resources().stream()
+                    .allMatch(each -> queries.hold(each.id(), ask.ownerId()) instanceof ResourceHold hold && hold.has(each)));
             return already;
         }
         ask.resources().forEach(wanted -> requirePossible(wanted, ask));
@@ -83,6 +87,14 @@ final class LockManager {
             return grant(ask);
         }
         return ask.options().waits() ? enqueue(ask) : new CoordinationResponse.Busy();
+    }
+
+    /// Otherwise an owner could be told that it has exclusive access, while it has shared access.
+    private static void requireRepetition(boolean isSame) {
+        if (!isSame) {
+            throw Refusal.Kind.INVALID_ARGUMENT.because(
+                    "this owner has used the number of the request for other resources or another mode: choose a new number");
+        }
     }
 
     private boolean isSession(long lease) {

@@ -70,6 +70,19 @@ class LockTest {
     }
 
     @Test
+    void aRequestNumberCannotBeUsedAgainForAnotherMode() {
+        coordinationFixture.open(1, 2, 3);
+        var shared = new ResourceRequest(LOCK.resourceType(), LOCK.name(), 1);
+        var waits = CoordinationRequest.AcquireOptions.WAIT;
+        coordinationFixture.ask(new CoordinationRequest.Acquire(who(1), 7, List.of(shared), waits, Bytes.EMPTY));
+        coordinationFixture.ask(new CoordinationRequest.Acquire(who(2), 7, List.of(LOCK), waits, Bytes.EMPTY));
+        assertThat(coordinationFixture.ask(new CoordinationRequest.Acquire(who(1), 7, List.of(LOCK), waits, Bytes.EMPTY)))
+                .isInstanceOf(Refusal.class);
+        assertThat(coordinationFixture.ask(new CoordinationRequest.Acquire(who(2), 7, List.of(shared), waits, Bytes.EMPTY)))
+                .isInstanceOf(Refusal.class);
+    }
+
+    @Test
     void aRepeatedReleaseHasOneEffect() {
         coordinationFixture.open(1);
         coordinationFixture.acquire(1, LOCK);

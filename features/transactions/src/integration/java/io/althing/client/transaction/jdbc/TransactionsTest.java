@@ -606,6 +606,19 @@ class TransactionsTest {
     }
 
     @Test
+    void anotherMessageWithTheSameIdIsRefused() {
+        Target target = Target.worker("receiver", "");
+        try (Participant _ = receiver(new AtomicInteger())) {
+            Message message = Message.to(target).id("twice").body("first");
+            transactions.send(message).await();
+            transactions.send(message).await();
+            assertThatThrownBy(() -> transactions.send(message.body("second")).await())
+                    .isInstanceOfSatisfying(RefusedException.class, e -> assertThat(e.reason()).isEqualTo("EXISTS"));
+            transactions.whenOver("twice").await();
+        }
+    }
+
+    @Test
     void anOperatorFindsAndFinishesAStuckTransaction() {
         TransactionAdmin admin = althing.transactionAdmin();
         transactions
