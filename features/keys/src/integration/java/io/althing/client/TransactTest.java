@@ -1,9 +1,5 @@
 package io.althing.client;
 
-import io.althing.client.kv.Transaction;
-import io.althing.client.kv.Put;
-import io.althing.client.keys.KeyTransaction;
-import java.util.function.Function;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +8,7 @@ import io.althing.client.error.CompactedException;
 import io.althing.client.error.ConflictException;
 import io.althing.client.error.InvalidRequestException;
 import io.althing.client.error.RefusedException;
+import io.althing.client.keys.KeyTransaction;
 import io.althing.client.keys.TransactOptions;
 import io.althing.client.keys.TransactionBody;
 import io.althing.client.kv.Bytes;
@@ -19,6 +16,8 @@ import io.althing.client.kv.Delete;
 import io.althing.client.kv.KeyValue;
 import io.althing.client.kv.Keys;
 import io.althing.client.kv.Kv;
+import io.althing.client.kv.Put;
+import io.althing.client.kv.Transaction;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.TopicSettings;
 import io.althing.testkit.AlthingTest;
@@ -31,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -307,15 +307,15 @@ class TransactTest {
     @Test
     void aPessimisticBodyIsRepeatedBeforeItSeesAStateThatNeverExisted() {
         for (var secondRead : List.<Function<KeyTransaction, KeyValue>>of(
-                tx -> tx.getForUpdate("b").orElseThrow(),
-                tx -> {
+                tx -> tx.getForUpdate("b").orElseThrow(), tx -> {
                     tx.put("c", "moves the snapshot");
                     return tx.scan(Keys.between(Bytes.of("b"), Bytes.of("c"))).getFirst();
                 })) {
             setBoth(50, 50);
             AtomicInteger attempts = new AtomicInteger();
             String seen = althing.transact(LOCKING.withAttemptsMax(2), tx -> {
-                int a = Integer.parseInt(tx.getForUpdate("a").orElseThrow().value().utf8());
+                int a = Integer.parseInt(
+                        tx.getForUpdate("a").orElseThrow().value().utf8());
                 if (attempts.getAndIncrement() == 0) {
                     setBoth(40, 60);
                 }

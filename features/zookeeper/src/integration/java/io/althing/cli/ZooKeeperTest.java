@@ -109,7 +109,8 @@ class ZooKeeperTest {
             CliRunner mirror = CliRunner.of(cluster);
             Thread running = Thread.ofPlatform()
                     .daemon()
-                    .start(() -> mirror.run("zk", "mirror", "--from", zooKeeper.address(), "--compare-every", "1", "--make-permanent"));
+                    .start(() -> mirror.run(
+                            "zk", "mirror", "--from", zooKeeper.address(), "--compare-every", "1", "--make-permanent"));
             Waiting.until(() -> mirror.out().contains("following changes"));
             ZooKeeper client = zooKeeper.client();
             client.create("/new", "1".getBytes(), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
@@ -137,7 +138,10 @@ class ZooKeeperTest {
             zooKeeper.fill();
             Stat before = old.exists("/app/config", false);
             cliRunner = CliRunner.of(served);
-            assertThat(cliRunner.run("zk", "import", "--from", zooKeeper.address()).err()).contains("--make-permanent");
+            assertThat(cliRunner
+                            .run("zk", "import", "--from", zooKeeper.address())
+                            .err())
+                    .contains("--make-permanent");
             ran("import", "--from", zooKeeper.address(), "--make-permanent");
             String address = "127.0.0.1:" + served.protocolPort(0, "zookeeper");
             old.updateServerList(address);

@@ -35,8 +35,8 @@ public final class Inventory {
         mention(kind, name, advice);
     }
 
-    /// Names an item that the operator should know of, although no data is left out against the
-    /// operator's wish. Items of one kind are counted.
+    /// Names an item that the operator should know of, but that does not count as data left out.
+    /// Items of one kind are counted.
     public void mention(String kind, String name, String advice) {
         Omission known = omissions.getOrDefault(kind, new Omission(kind, advice, 0, List.of()));
         List<String> examples = new ArrayList<>(known.examples());

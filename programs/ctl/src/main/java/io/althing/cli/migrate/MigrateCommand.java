@@ -80,7 +80,7 @@ public abstract class MigrateCommand extends ClusterCommand {
                 system,
                 description,
                 "It can be repeated: what the cluster has already is not written again. It ends with a comparison.",
-"Exit code: 3 if data of the source is left out.");
+                "Exit code: 3 if data of the source is left out.");
         arguments
                 .parameter("FILE", fileDescription, Path.class, value -> file = value)
                 .arity("0..1");
@@ -197,7 +197,9 @@ public abstract class MigrateCommand extends ClusterCommand {
                     + (isComparing ? "" : "; stop the clients that write, and run it again with --replace"));
         }
         commonOptions.print(
-                done + "all " + total + (inventory.leftOut() == 0 ? " items of the source" : " items that can be copied") + " are equal in the cluster",
+                done + "all " + total
+                        + (inventory.leftOut() == 0 ? " items of the source" : " items that can be copied")
+                        + " are equal in the cluster",
                 "written",
                 written,
                 "compared",

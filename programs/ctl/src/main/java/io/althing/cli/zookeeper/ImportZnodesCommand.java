@@ -1,7 +1,7 @@
 package io.althing.cli.zookeeper;
 
-import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.command.Arguments;
+import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.terminal.ProgressLine;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
@@ -32,8 +32,8 @@ final class ImportZnodesCommand extends MigrationCommand {
         try (ZnodeSource source = sourceOptions.open(commonOptions.timeout());
                 ProgressLine progressLine = new ProgressLine(commonOptions.terminal(), "importing")) {
             if (source instanceof Ensemble) {
- permanence.require(Ensemble.HIDES_KINDS);
- }
+                permanence.require(Ensemble.HIDES_KINDS);
+            }
             replaceOption.begin(cluster, source);
             ZnodeWriter writer =
                     new ZnodeWriter(althing.znodes(), written -> progressLine.at(0, 0, written + " nodes"));

@@ -1,8 +1,8 @@
 package io.althing.cli.zookeeper;
 
-import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.CommandFailure;
+import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import io.althing.client.error.NotFoundException;
@@ -27,7 +27,7 @@ final class MirrorCommand extends MigrationCommand {
                 "mirror",
                 "Copy the tree of a running ZooKeeper ensemble to the cluster, and then its changes, until Ctrl-C.",
                 "Sessions and ephemeral nodes are not copied. Containers and nodes with a TTL become persistent,"
- + " so the command needs --make-permanent.");
+                        + " so the command needs --make-permanent.");
         replaceOption.declare(arguments);
         permanence.declare(arguments);
         arguments.option(
@@ -48,7 +48,7 @@ final class MirrorCommand extends MigrationCommand {
         while (true) {
             try (Ensemble ensemble = sourceOptions.connect(commonOptions.timeout())) {
                 if (!hasBegun) {
-permanence.require(Ensemble.HIDES_KINDS);
+                    permanence.require(Ensemble.HIDES_KINDS);
                     replaceOption.begin(cluster, ensemble);
                     hasBegun = true;
                 }

@@ -1,7 +1,7 @@
 package io.althing.cli.zookeeper;
 
-import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.command.Arguments;
+import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.Part;

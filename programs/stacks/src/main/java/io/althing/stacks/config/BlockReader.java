@@ -148,7 +148,8 @@ final class BlockReader {
     /// @param advice a next step that loses nothing. Deleting a block usually changes what is applied
     void refuseBlock(String type, String advice) {
         takenBlocks.add(type);
-        body.blocks(type).forEach(block -> diagnostics.error(block.at(), type + " blocks are not supported; " + advice));
+        body.blocks(type)
+                .forEach(block -> diagnostics.error(block.at(), type + " blocks are not supported; " + advice));
     }
 
     Body rest() {

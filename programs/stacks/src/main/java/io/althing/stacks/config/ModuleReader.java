@@ -1,6 +1,5 @@
 package io.althing.stacks.config;
 
-import java.util.ArrayList;
 import io.althing.format.hcl.Diagnostics;
 import io.althing.format.hcl.Location;
 import io.althing.format.hcl.eval.TypeConstraints;
@@ -12,6 +11,7 @@ import io.althing.format.hcl.syntax.Reference;
 import io.althing.format.hcl.value.Type;
 import io.althing.stacks.state.ProviderAddress;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,12 +77,13 @@ final class ModuleReader {
         for (Block block : top.blocks("moved", 0)) {
             Move.read(prefix, reader(block.body()), block.at(), diagnostics).ifPresent(module.moves()::add);
         }
-        top.refuseBlock("import", "run `ctl stack import` in its place. An apply"
- + " without that would create a second object");
+        top.refuseBlock(
+                "import",
+                "run `ctl stack import` in its place. An apply" + " without that would create a second object");
         top.refuseBlock(
                 "removed",
                 "apply it once with OpenTofu, which can use the same state. An apply without it"
- + " would destroy the objects");
+                        + " would destroy the objects");
         top.refuseBlocks("check", "ephemeral", "action");
         top.refuseRest();
         return module;

@@ -1,8 +1,8 @@
 package io.althing.stacks.config;
 
 import io.althing.format.hcl.Diagnostics;
-import io.althing.format.hcl.syntax.Expr;
 import io.althing.format.hcl.Location;
+import io.althing.format.hcl.syntax.Expr;
 import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.state.InstanceKey;

@@ -120,7 +120,8 @@ final class ObjectMoves {
         for (ObjectAddress address : objects.keySet()) {
             blocksNow
                     .computeIfAbsent(address.resource().block(), _ -> new TreeSet<>())
-                    .add(moves.getOrDefault(address.resource(), address.resource()).block());
+                    .add(moves.getOrDefault(address.resource(), address.resource())
+                            .block());
         }
         Map<ObjectAddress, StateObject> moved = new HashMap<>();
         objects.forEach((address, object) -> {

@@ -55,7 +55,8 @@ final class Planner implements GraphWalk.Visitor<String> {
         this.moves = mover.of(basis.state().objects().keySet().stream()
                 .map(ObjectAddress::resource)
                 .collect(Collectors.toSet()));
-        this.objects = new ConcurrentHashMap<>(ObjectMoves.apply(moves, basis.state().objects()));
+        this.objects =
+                new ConcurrentHashMap<>(ObjectMoves.apply(moves, basis.state().objects()));
         this.storedByBlock = objects.keySet().stream()
                 .sorted()
                 .collect(Collectors.groupingBy(each -> each.resource().block()));
@@ -67,9 +68,10 @@ final class Planner implements GraphWalk.Visitor<String> {
     /// An object that may exist has no entry that could move, so the new address would get a second one.
     private void requireKnownOutcomes() {
         var unknown = options.assumesNotCreated() ? Set.<ResourceAddress>of() : basis.unknownCreations();
-        mover.of(unknown).forEach((from, to) -> problems.add(from + " cannot move to " + to
-                + ", because the outcome of its creation is unknown. If it exists, use `ctl stack import` with"
-                + " the old configuration; if not, apply with --assume-not-created"));
+        mover.of(unknown)
+                .forEach((from, to) -> problems.add(from + " cannot move to " + to
+                        + ", because the outcome of its creation is unknown. If it exists, use `ctl stack import` with"
+                        + " the old configuration; if not, apply with --assume-not-created"));
     }
 
     /// What such a block depends on must be treated alike, or the steps would form a cycle.

@@ -1,11 +1,11 @@
 package io.althing.stacks.plan;
 
-import io.althing.stacks.state.ResourceAddress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.state.JournaledState;
 import io.althing.stacks.state.ObjectAddress;
+import io.althing.stacks.state.ResourceAddress;
 import io.althing.stacks.state.StateObject;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;

@@ -123,7 +123,8 @@ class ConsulMigrationTest {
             assertThat(migrate(member, 0, "", export + " --make-permanent")).contains("wrote 11 items");
             assertThat(migrate(member, 3, "", snapshot.toString())).contains("wrote 104 items; all 115 items");
             assertThat(migrate(member, 3, MANAGEMENT, running)).contains("wrote 0 items; all 115 items");
-            assertThat(member.send(MANAGEMENT, "GET kv/held/delete").statusCode()).isEqualTo(404);
+            assertThat(member.send(MANAGEMENT, "GET kv/held/delete").statusCode())
+                    .isEqualTo(404);
             assertThat(member.ok(MANAGEMENT, "GET kv/held/release?raw")).isEqualTo("me");
 
             assertThat(member.ok(secret, "GET kv/app/2?raw")).isEqualTo("v2");

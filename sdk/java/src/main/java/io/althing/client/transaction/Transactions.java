@@ -113,8 +113,12 @@ public final class Transactions implements AutoCloseable {
                 return;
             }
             boolean isDelivered = found.state() == State.COMMITTING || found.state() == State.COMMITTED;
-            if (isDelivered && found.summary().kind() == TransactionKind.MESSAGE
-                    && found.branches().stream().map(BranchDescription::branch).toList().equals(List.of(Branch.of(message.toBranch().toWire(List.of()))))) {
+            if (isDelivered
+                    && found.summary().kind() == TransactionKind.MESSAGE
+                    && found.branches().stream()
+                            .map(BranchDescription::branch)
+                            .toList()
+                            .equals(List.of(Branch.of(message.toBranch().toWire(List.of()))))) {
                 sent.complete(id);
             } else {
                 sent.completeExceptionally(refusal);

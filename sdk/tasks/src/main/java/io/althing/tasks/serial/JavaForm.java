@@ -1,21 +1,5 @@
 package io.althing.tasks.serial;
 
-import java.util.IdentityHashMap;
-import java.lang.reflect.Modifier;
-import java.lang.reflect.Field;
-import java.util.concurrent.atomic.DoubleAdder;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
-import java.util.Set;
-import java.util.Objects;
-import java.util.Map;
-import java.util.List;
-import java.util.EnumSet;
-import java.util.Collections;
-import java.util.Collection;
-import java.util.Arrays;
-import java.util.ArrayList;
 import com.esotericsoftware.kryo.Kryo;
 import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
@@ -29,6 +13,22 @@ import java.io.ObjectOutputStream;
 import java.io.ObjectStreamClass;
 import java.io.OutputStream;
 import java.io.Serializable;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.DoubleAdder;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Writes one object with Java's own serialisation, under the same allow-list. The objects that it
@@ -46,7 +46,9 @@ final class JavaForm extends Serializer<Object> {
         protected Boolean computeValue(Class<?> type) {
             return AllowList.isJdk(type)
                     ? EnumSet.class.isAssignableFrom(type) || type == LongAdder.class || type == DoubleAdder.class
-                    : Serializable.class.isAssignableFrom(type) && !type.isEnum() && declares(type, Set.of("writeReplace"));
+                    : Serializable.class.isAssignableFrom(type)
+                            && !type.isEnum()
+                            && declares(type, Set.of("writeReplace"));
         }
     };
 
@@ -141,7 +143,8 @@ final class JavaForm extends Serializer<Object> {
             List<Object> values = new ArrayList<>();
             for (Class<?> type = value.getClass(); !AllowList.isJdk(type); type = type.getSuperclass()) {
                 for (Field field : type.getDeclaredFields()) {
-                    if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0 && field.trySetAccessible()) {
+                    if ((field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+                            && field.trySetAccessible()) {
                         try {
                             values.add(field.get(value));
                         } catch (IllegalAccessException e) {

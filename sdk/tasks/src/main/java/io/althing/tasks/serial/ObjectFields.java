@@ -15,7 +15,9 @@ final class ObjectFields extends FieldSerializer<Object> {
         this.references = references;
         // On a cycle, a hash table receives this object before all its fields are read. So the fields
         // that a hash code usually depends on come first.
-        Arrays.sort(getFields(), Comparator.comparing(field -> !isPlain(field.getField().getType())));
+        Arrays.sort(
+                getFields(),
+                Comparator.comparing(field -> !isPlain(field.getField().getType())));
     }
 
     private static boolean isPlain(Class<?> type) {

@@ -122,7 +122,9 @@ class ObjectGraphTest {
     private static void assertSameShape(
             @Nullable Object original, @Nullable Object copy, IdentityHashMap<Object, Object> copies, int seed) {
         if (original == null || copy == null) {
-            assertThat(original == null && copy == null).as("seed %d: null", seed).isTrue();
+            assertThat(original == null && copy == null)
+                    .as("seed %d: null", seed)
+                    .isTrue();
             return;
         }
         assertThat(copy.getClass()).as("seed %d", seed).isEqualTo(original.getClass());
@@ -147,7 +149,8 @@ class ObjectGraphTest {
 
     /// Any holder can be on a cycle, and can be the root. Only nodes share an immutable holder.
     private static Object randomGraph(Random random) {
-        List<Node> nodes = Stream.generate(Node::new).limit(1 + random.nextInt(4)).toList();
+        List<Node> nodes =
+                Stream.generate(Node::new).limit(1 + random.nextInt(4)).toList();
         List<Object> shared = new ArrayList<>(nodes);
         List<Object> all = new ArrayList<>(nodes);
         for (int i = random.nextInt(12); i > 0; i--) {

@@ -1,6 +1,5 @@
 package io.althing.chaos.keys;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -96,13 +96,22 @@ class ShardedKeysTest {
         put("before", "half", "other half");
         var seen = new ArrayList<String>();
         var attempts = new AtomicInteger();
-        althing.shards().transact(TransactOptions.defaults().withTimeout(Duration.ofMinutes(1)).pessimistic(), tx -> {
-            Bytes first = tx.getForUpdate("half").orElseThrow().value();
-            if (attempts.getAndIncrement() == 0) {
-                put("after", "half", "other half");
-            }
-            return seen.add(first.utf8() + " " + tx.getForUpdate("other half").orElseThrow().value().utf8());
-        });
+        althing.shards()
+                .transact(
+                        TransactOptions.defaults()
+                                .withTimeout(Duration.ofMinutes(1))
+                                .pessimistic(),
+                        tx -> {
+                            Bytes first = tx.getForUpdate("half").orElseThrow().value();
+                            if (attempts.getAndIncrement() == 0) {
+                                put("after", "half", "other half");
+                            }
+                            return seen.add(first.utf8() + " "
+                                    + tx.getForUpdate("other half")
+                                            .orElseThrow()
+                                            .value()
+                                            .utf8());
+                        });
         assertThat(seen).containsExactly("after after");
     }
 

@@ -1,6 +1,5 @@
 package io.althing.feature.coordination.state;
 
-import io.althing.platform.state.Refusal;
 import static io.althing.feature.coordination.state.CoordinationTables.CANCELLED;
 import static io.althing.feature.coordination.state.CoordinationTables.FORCED_RELEASES;
 import static io.althing.feature.coordination.state.CoordinationTables.HOLDS;
@@ -15,6 +14,7 @@ import static io.althing.feature.coordination.state.CoordinationTables.WAITS;
 import io.althing.feature.coordination.state.CoordinationRequest.Acquire;
 import io.althing.feature.coordination.state.CoordinationTables.HoldKey;
 import io.althing.feature.coordination.state.CoordinationTables.SessionHold;
+import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
@@ -69,7 +69,8 @@ final class LockManager {
         var already = queries.granted(ask.ownerId(), ask.request(), ask.resources());
         if (already != null) {
             requireRepetition(ask.resources().stream()
-                    .allMatch(each -> queries.hold(each.id(), ask.ownerId()) instanceof ResourceHold hold && hold.has(each)));
+                    .allMatch(each ->
+                            queries.hold(each.id(), ask.ownerId()) instanceof ResourceHold hold && hold.has(each)));
             return already;
         }
         ask.resources().forEach(wanted -> requirePossible(wanted, ask));
@@ -93,7 +94,7 @@ final class LockManager {
     private static void requireRepetition(boolean isSame) {
         if (!isSame) {
             throw Refusal.Kind.INVALID_ARGUMENT.because(
-                    "this owner has used the number of the request for other resources or another mode: choose a new number");
+                    "this request number was used for other resources or another mode: choose a new number");
         }
     }
 

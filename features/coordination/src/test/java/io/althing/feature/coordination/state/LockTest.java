@@ -76,9 +76,11 @@ class LockTest {
         var waits = CoordinationRequest.AcquireOptions.WAIT;
         coordinationFixture.ask(new CoordinationRequest.Acquire(who(1), 7, List.of(shared), waits, Bytes.EMPTY));
         coordinationFixture.ask(new CoordinationRequest.Acquire(who(2), 7, List.of(LOCK), waits, Bytes.EMPTY));
-        assertThat(coordinationFixture.ask(new CoordinationRequest.Acquire(who(1), 7, List.of(LOCK), waits, Bytes.EMPTY)))
+        assertThat(coordinationFixture.ask(
+                        new CoordinationRequest.Acquire(who(1), 7, List.of(LOCK), waits, Bytes.EMPTY)))
                 .isInstanceOf(Refusal.class);
-        assertThat(coordinationFixture.ask(new CoordinationRequest.Acquire(who(2), 7, List.of(shared), waits, Bytes.EMPTY)))
+        assertThat(coordinationFixture.ask(
+                        new CoordinationRequest.Acquire(who(2), 7, List.of(shared), waits, Bytes.EMPTY)))
                 .isInstanceOf(Refusal.class);
     }
 

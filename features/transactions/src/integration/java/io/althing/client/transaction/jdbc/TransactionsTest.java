@@ -613,7 +613,8 @@ class TransactionsTest {
             transactions.send(message).await();
             transactions.send(message).await();
             assertThatThrownBy(() -> transactions.send(message.body("second")).await())
-                    .isInstanceOfSatisfying(RefusedException.class, e -> assertThat(e.reason()).isEqualTo("EXISTS"));
+                    .isInstanceOfSatisfying(
+                            RefusedException.class, e -> assertThat(e.reason()).isEqualTo("EXISTS"));
             transactions.whenOver("twice").await();
         }
     }

@@ -128,7 +128,8 @@ final class YamlValues {
             return new Compose(LoadSettings.builder().build())
                     .composeString(text)
                     .map(node -> read(node, 0))
-                    .orElseThrow(() -> new ValueException("the text has no YAML document: it is empty or has only comments"));
+                    .orElseThrow(() ->
+                            new ValueException("the text has no YAML document: it is empty or has only comments"));
         } catch (YamlEngineException e) {
             throw new ValueException("the text is not one valid YAML document: "
                     + String.valueOf(e.getMessage()).replaceAll("\\s+", " "));

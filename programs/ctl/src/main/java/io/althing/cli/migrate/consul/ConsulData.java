@@ -1,7 +1,5 @@
 package io.althing.cli.migrate.consul;
 
-import java.util.stream.Collectors;
-import java.util.function.Predicate;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -10,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// What a source has. Each object is in the form of Consul's HTTP API.

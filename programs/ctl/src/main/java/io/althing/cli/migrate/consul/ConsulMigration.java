@@ -1,12 +1,11 @@
 package io.althing.cli.migrate.consul;
 
-import io.althing.cli.command.PermanenceOption;
-import java.util.function.Predicate;
 import static io.althing.cli.migrate.consul.ConsulData.text;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import io.althing.cli.command.Arguments;
+import io.althing.cli.command.PermanenceOption;
 import io.althing.cli.migrate.Inventory;
 import io.althing.cli.migrate.MigrateCommand;
 import io.althing.cli.migrate.TargetPort;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.althing.cli.migrate.redis;
 
-import java.util.Optional;
 import static io.althing.cli.migrate.redis.RespConnection.command;
 
 import io.althing.cli.command.Arguments;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -82,10 +82,14 @@ public final class RedisMigration extends MigrateCommand {
         try (var source = new RespConnection(uri, targetPort.tls(), user, sourcePassword(), commonOptions.timeout())) {
             String info = source.ask(command("INFO")).getFirst().utf8();
             if (info.contains("cluster_enabled:1")) {
-                inventory.omit("keys of the other shards", "all but those at " + uri.getHost(), "run this for each master of the Redis Cluster");
+                inventory.omit(
+                        "keys of the other shards",
+                        "all but those at " + uri.getHost(),
+                        "run this for each master of the Redis Cluster");
             }
             for (Matcher found = DATABASE.matcher(info); found.find(); ) {
-                boolean hasExpiringFields = EXPIRING_FIELDS.matcher(found.group()).find();
+                boolean hasExpiringFields =
+                        EXPIRING_FIELDS.matcher(found.group()).find();
                 for (RedisEntry entry : scan(source, Integer.parseInt(found.group(1)))) {
                     if (hasExpiringFields && entry.type().equals("hash")) {
                         lastingPartOf(entry, source, inventory).ifPresent(entries::add);
@@ -165,7 +169,8 @@ public final class RedisMigration extends MigrateCommand {
             }
         }
         inventory.add(new Entries(moved, target));
-        inventory.mention("users, scripts and functions", "add users with `ctl user`; clients load their scripts again");
+        inventory.mention(
+                "users, scripts and functions", "add users with `ctl user`; clients load their scripts again");
     }
 
     @Override
