@@ -18,13 +18,14 @@ import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// Consul's API for applications on this machine. Reads of the catalog and of health come from the
-/// cache, everything else from a member. Each request has a thread of its own, which may block.
+/// Serves Consul's HTTP API to the applications on this machine. Reads of the catalog and of health
+/// are answered from the cache, requests about the agent itself by [OwnAgent], and all other
+/// requests by a member. Each request runs on its own thread, which may block.
 final class AgentHttpApi implements HttpHandler {
     @Limit(of = "body of a request to an agent", unit = Limit.Unit.BYTES, beyond = "status 413")
     private static final int BODY_BYTES_MAX = 2 << 20;
 
-    /// Larger bodies of requests and responses count against [#HELD_BYTES_MAX].
+    /// Request and response bodies above this size count against [#HELD_BYTES_MAX].
     private static final int SMALL_BYTES_MAX = 16 << 10;
 
     @Limit(of = "bodies that an agent is receiving or sending", unit = Limit.Unit.BYTES, beyond = "status 429")
@@ -32,7 +33,8 @@ final class AgentHttpApi implements HttpHandler {
 
     private static final Duration FIRST = Duration.ofSeconds(10);
 
-    /// Longer than blocking queries of other calls can take.
+    /// The timeout of a request that is forwarded to a member. It is longer than the longest wait
+    /// of a blocking query.
     private static final Duration FORWARDED = Duration.ofMinutes(11);
 
     private final Servers servers;
@@ -99,7 +101,8 @@ final class AgentHttpApi implements HttpHandler {
         if (start.length <= SMALL_BYTES_MAX) {
             return responseOrError(exchange, start);
         }
-        // The server has refused a length that is no number, or that comes with chunks.
+        // The HTTP server has already rejected a Content-Length that is not a number, or that comes with chunked
+        // encoding.
         String length = exchange.getRequestHeaders().getFirst("Content-Length");
         int reserved = length == null ? BODY_BYTES_MAX : Math.clamp(Long.parseLong(length), 0, BODY_BYTES_MAX);
         if (!memory.tryAcquire(reserved)) {
@@ -144,7 +147,7 @@ final class AgentHttpApi implements HttpHandler {
         ApiQuery query = ApiQuery.of(exchange.getRequestURI());
         String token = token(exchange, query);
         ApiQuery request = query.without("token");
-        // Headers are not passed on.
+        // Headers are not forwarded to the member, so convert the relevant ones to query parameters.
         for (var parameter : ParameterRules.ofHeaders(query.path(), exchange.getRequestHeaders()::getFirst)
                 .entrySet()) {
             request = request.with(parameter.getKey(), parameter.getValue());
@@ -153,11 +156,13 @@ final class AgentHttpApi implements HttpHandler {
         String method = exchange.getRequestMethod();
         boolean isRead = method.equals("GET");
         if (!isRead && exchange.getRequestHeaders().containsKey(CheckRunner.HEADER)) {
-            // Any client that may write to the registry chooses the request of a check.
+            // Any client that may write to the registry can choose the request that a health check sends, so such
+            // requests may only read.
             return ServerResponse.text(403, "Permission denied: a health check changes nothing through an agent");
         }
         if (ownAgent.needsPermission(method, request)) {
-            // A member checks the permission, and then says that it cannot do this itself.
+            // Let a member check the permission. If it is granted, the member answers 501, because only the agent
+            // can execute this request.
             ServerResponse checked = servers.send(method, ofThisNode(request).uri(), token, body, Servers.SHORT);
             if (checked.status() != 501) {
                 return checked;
@@ -189,8 +194,9 @@ final class AgentHttpApi implements HttpHandler {
         return exchange.getRemoteAddress().getAddress().isLoopbackAddress();
     }
 
-    /// Members answer such a request as if they were the agent of this node. Cached ones are not
-    /// changed without need: members answer equal queries of many agents together.
+    /// Adds the parameter that makes a member answer as if it were the agent of this node. Cached
+    /// queries get it only when they need it, because members share the work for identical queries
+    /// from many agents.
     private ApiQuery ofThisNode(ApiQuery request) {
         return request.without("agent-node").with("agent-node", node);
     }
@@ -212,7 +218,8 @@ final class AgentHttpApi implements HttpHandler {
         Map<String, String> headers = new TreeMap<>(cached.response().headers());
         headers.put("X-Cache", "HIT");
         headers.put("Age", Long.toString(ageMillis / 1_000));
-        // Services of another data centre were old already when the member sent them.
+        // A response from another data centre can already be stale when the member sends it, so add our age to the
+        // member's.
         String contact = headers.getOrDefault("X-Consul-LastContact", "0");
         long before = contact.matches("\\d{1,18}") ? Long.parseLong(contact) : 0;
         headers.put("X-Consul-LastContact", Long.toString(before + ageMillis));

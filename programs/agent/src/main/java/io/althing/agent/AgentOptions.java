@@ -15,20 +15,21 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of an agent.
+/// The settings of an agent that serves Consul's API and DNS.
 ///
 /// @param node the name of this machine in the registry
-/// @param servers where members of the cluster serve Consul's API
-/// @param token for what the agent itself reads and writes; empty for none
-/// @param gossip where other agents reach this one
-/// @param join other agents; empty for the first
-/// @param hosts the host names that HTTP requests may be for; empty for the default
-/// @param keyFile the keys for gossip; null only on one machine
+/// @param servers the URLs at which the members of the cluster serve Consul's API
+/// @param token the token for the agent's own reads and writes; empty for none
+/// @param gossip the address at which other agents reach this agent
+/// @param join the gossip addresses of other agents; empty for the first agent
+/// @param hosts the accepted values of the HTTP header `Host`; empty for the default
+/// @param keyFile the file with the gossip keys; may be null only if `gossip` is a loopback address
 /// @param checkNetworks the networks that health checks may connect to
 /// @param runsScripts whether programs on this machine may register script checks
-/// @param isLeaving whether a stop removes the node with its services from the registry
-/// @param configDirectory has files with services and checks; null for none
-/// @param recursionNetworks the clients that may use the recursors, besides this machine
+/// @param isLeaving whether stopping the agent removes the node and its services from the registry
+/// @param configDirectory the directory with files that define services and checks; null for none
+/// @param recursionNetworks the networks whose clients may use the recursors, in addition to this
+///     machine
 record AgentOptions(
         String node,
         List<URI> servers,
@@ -84,10 +85,13 @@ record AgentOptions(
     private static final int HTTP_PORT = 8500;
     private static final int GOSSIP_PORT = 8301;
 
-    /// A key that is no secret. Only for agents that no other machine can reach.
+    /// The default gossip key. It is publicly known, so it is used only when gossip listens on
+    /// loopback.
     private static final String LOOPBACK_KEY = "YWx0aGluZyBsb29wYmFjayBrZXk=";
 
-    /// @throws IllegalArgumentException if the arguments are wrong; the message names the flag
+    /// Parses the command line of the agent.
+    ///
+    /// @throws IllegalArgumentException if the arguments are invalid; the message names the flag
     static AgentOptions parse(List<String> arguments, Map<String, String> environment) {
         var flags = new AgentFlags(arguments, Set.of("leave", SCRIPTS));
         List<URI> servers = flags.servers("http://10.0.0.1:8500");
@@ -134,7 +138,7 @@ record AgentOptions(
         }
     }
 
-    /// @param hostAndPort with brackets around an IPv6 address
+    /// Parses and resolves `HOST:PORT`. An IPv6 address must be in brackets.
     static InetSocketAddress address(String hostAndPort) {
         URI uri = URI.create("tcp://" + hostAndPort);
         if (uri.getHost() == null || uri.getPort() < 0) {
@@ -147,7 +151,7 @@ record AgentOptions(
         return address;
     }
 
-    /// The gossip address as other agents get it.
+    /// Returns the gossip address as the `HOST:PORT` text that is announced to other agents.
     String gossipAddress() {
         return text(gossip);
     }
@@ -157,7 +161,10 @@ record AgentOptions(
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
-    /// @throws IllegalArgumentException if a key is wrong
+    /// Reads the gossip keys from the key file, or returns the public default key if there is no
+    /// key file.
+    ///
+    /// @throws IllegalArgumentException if a key is invalid
     /// @throws IOException if the file cannot be read
     GossipKeys keys() throws IOException {
         List<String> lines = new ArrayList<>();

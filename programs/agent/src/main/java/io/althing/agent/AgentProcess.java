@@ -25,7 +25,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A running agent: `althing agent`.
+/// A running `althing agent`. It creates and owns the HTTP API, DNS, gossip, the cache and the
+/// local health checks.
 public final class AgentProcess implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(AgentProcess.class.getName());
     private static final long KEY_CHECK_SECONDS = 5;
@@ -36,7 +37,8 @@ public final class AgentProcess implements AutoCloseable {
     private static final int HTTP_CONNECTIONS_MAX = 4_096;
 
     static {
-        // The JDK's server has no other way to set these, and reads them when it is first used.
+        // The JDK's HTTP server takes these limits only from system properties, which it reads when it is first
+        // used.
         System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(HTTP_CONNECTIONS_MAX));
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", Integer.toString(48 << 10));
         System.getProperties()
@@ -57,7 +59,8 @@ public final class AgentProcess implements AutoCloseable {
     private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("agent-timers").daemon(true).factory());
 
-    /// A probe or a registration can take seconds, which must not delay health checks or each other.
+    /// Runs the probes of members and the registration of configured services. Both can take
+    /// seconds, so they have their own threads and delay neither the health checks nor each other.
     private final ScheduledExecutorService probes = Executors.newScheduledThreadPool(
             2, Thread.ofPlatform().name("agent-probes").daemon(true).factory());
 
@@ -130,7 +133,7 @@ public final class AgentProcess implements AutoCloseable {
         return agent;
     }
 
-    /// The flags, for people.
+    /// Returns the help text that lists the flags.
     public static String usage() {
         return AgentOptions.USAGE;
     }
@@ -158,7 +161,7 @@ public final class AgentProcess implements AutoCloseable {
                 Integer.toString(dns.port()));
     }
 
-    /// Uses a changed key file without a restart.
+    /// Reloads the gossip keys if the key file has changed, so that rotating keys needs no restart.
     private void reloadKeys() {
         if (options.keyFile() == null) {
             return;
@@ -190,7 +193,7 @@ public final class AgentProcess implements AutoCloseable {
         droppedReported = dropped;
     }
 
-    /// Stops the agent. Its services stay registered, unless the options say otherwise.
+    /// Stops the agent. Its services stay registered, unless the agent was started with `--leave`.
     @Override
     public void close() {
         http.stop(0);

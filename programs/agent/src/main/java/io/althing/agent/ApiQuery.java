@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Path and parameters of a request, still encoded.
+/// The path and the query parameters of an HTTP request, both still URL-encoded.
 record ApiQuery(String path, List<String> parameters) {
     ApiQuery {
         parameters = List.copyOf(parameters);
@@ -32,12 +32,14 @@ record ApiQuery(String path, List<String> parameters) {
         return parameters.stream().anyMatch(parameter -> name(parameter).equals(name));
     }
 
-    /// Empty if there is none.
+    /// Returns the first value of a parameter, decoded, or the empty string if the parameter is
+    /// absent.
     String value(String name) {
         return values(name).stream().findFirst().orElse("");
     }
 
-    /// All values of a parameter, decoded; an empty one where it has none.
+    /// Returns all values of a parameter, decoded. An occurrence without a value yields the empty
+    /// string.
     List<String> values(String name) {
         return parameters.stream()
                 .filter(parameter -> name(parameter).equals(name))
@@ -60,18 +62,20 @@ record ApiQuery(String path, List<String> parameters) {
         return new ApiQuery(path, more);
     }
 
-    /// The index that the client knows; 0 for none.
+    /// Returns the `index` parameter of a blocking query, which is the last index that the client
+    /// has seen; 0 if it is absent or invalid.
     long index() {
         String index = value("index");
         return index.matches("\\d{1,18}") ? Long.parseLong(index) : 0;
     }
 
-    /// How long a blocking query waits: `wait`, such as 30s or 5m.
+    /// Returns how long a blocking query may wait, from the parameter `wait`, such as `30s` or
+    /// `5m`.
     Duration waitTime() {
         return ReadOptions.timeout(value("wait"));
     }
 
-    /// Path and query for a member.
+    /// Returns the path and the query string to send to a member.
     String uri() {
         return parameters.isEmpty() ? path : path + "?" + String.join("&", parameters);
     }

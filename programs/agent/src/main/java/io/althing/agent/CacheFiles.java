@@ -25,24 +25,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Responses on disk, so that an agent that starts while no member runs still has them. A file is
-/// named after the hash of query and token: without the token, no client can read it through the
-/// agent.
+/// Stores cached responses on disk, so that an agent can still answer if it starts while no member
+/// is reachable. Each file is named after the hash of query and token, so a client without that
+/// token cannot read the response through the agent. Thread-safe.
 final class CacheFiles {
     private static final System.Logger LOG = System.getLogger(CacheFiles.class.getName());
     private static final long KEPT_MILLIS = TimeUnit.DAYS.toMillis(3);
 
     private final Path directory;
 
-    /// Files whose last write failed: they must keep their time. Guarded by this.
+    /// The files whose last write failed. They contain an old response, so [#confirm] must not
+    /// advance their time. Guarded by this.
     private final Set<Path> outdated = new HashSet<>();
 
     /// Guarded by this.
     private boolean isClosed;
 
-    /// Removes responses that no member has confirmed for days.
+    /// Creates the directory if needed, and deletes the responses that no member has confirmed for
+    /// three days.
     CacheFiles(Path directory) throws IOException {
-        // The responses may be those for clients with a token.
+        // Only the owner may read the directory, because responses can contain data that needs a token.
         var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
         this.directory = Files.createDirectories(directory, ownerOnly);
         long oldest = System.currentTimeMillis() - KEPT_MILLIS;
@@ -66,7 +68,7 @@ final class CacheFiles {
         }
     }
 
-    /// Ends all writing: the directory may belong to another agent soon.
+    /// Stops all further writes, because another agent may soon use the directory.
     synchronized void close() {
         isClosed = true;
     }
@@ -96,7 +98,7 @@ final class CacheFiles {
         }
     }
 
-    /// Notes that the last written response was still current at this time.
+    /// Records in the file that its response was still current at the given time.
     synchronized void confirm(String uri, String token, long confirmedMillis) {
         Path file = file(uri, token);
         if (isClosed || outdated.contains(file)) {

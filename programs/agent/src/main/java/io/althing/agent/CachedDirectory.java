@@ -22,15 +22,17 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What DNS answers from: the cached responses of Consul's API.
+/// Provides the services and nodes for DNS answers from the cached responses of Consul's API.
 final class CachedDirectory implements DnsDirectory {
-    /// Less than resolvers wait.
+    /// How long a lookup waits for a response that is not cached yet. It is shorter than the
+    /// timeout of DNS resolvers.
     private static final Duration FIRST = Duration.ofSeconds(2);
 
     private static final String SERVICES = "/v1/catalog/services";
     private static final String HEALTH = "/v1/health/service/";
 
-    /// How clients ask for the instances of a service. DNS needs no others than the healthy ones.
+    /// The query strings with which HTTP clients commonly read the instances of a service. DNS
+    /// needs only the healthy instances, so a cached response to any of them will do.
     private static final List<String> HTTP_PARAMETERS = List.of("", "?passing", "?passing=1", "?passing=true");
 
     private final QueryCache cache;
@@ -38,12 +40,12 @@ final class CachedDirectory implements DnsDirectory {
     private final InetAddress server;
     private final String datacenter;
 
-    /// @param server the address of this agent
+    /// @param server the IP address of this agent
     CachedDirectory(QueryCache cache, String token, InetAddress server) {
         this(cache, token, server, "");
     }
 
-    /// @param datacenter empty for that of the members
+    /// @param datacenter the data centre to query; empty for the members' own data centre
     private CachedDirectory(QueryCache cache, String token, InetAddress server, String datacenter) {
         this.cache = cache;
         this.datacenter = datacenter;
@@ -51,8 +53,9 @@ final class CachedDirectory implements DnsDirectory {
         this.server = server;
     }
 
-    /// @throws IllegalStateException if there is no response: DNS then reports that the server
-    ///     failed
+    /// Returns the cached JSON response for a path of the API.
+    ///
+    /// @throws IllegalStateException if there is no response; DNS then reports a server failure
     private JsonElement get(String path) {
         String uri = datacenter.isEmpty() ? path : path + "?dc=" + ApiQuery.encoded(datacenter);
         try {
@@ -74,7 +77,8 @@ final class CachedDirectory implements DnsDirectory {
         return true;
     }
 
-    /// Only names that exist: each takes places in the cache.
+    /// Returns the directory of a data centre, or null if the name is unknown. The name is checked
+    /// first, so that invented names cannot fill the cache.
     @Override
     public @Nullable DnsDirectory datacenter(String name) {
         for (JsonElement each : get("/v1/catalog/datacenters").getAsJsonArray()) {
@@ -88,7 +92,7 @@ final class CachedDirectory implements DnsDirectory {
     @Override
     public List<ServiceInstance> instances(String service) {
         try {
-            // Only names that exist: each query takes a place in the cache.
+            // Query only services that exist, because each query takes an entry in the cache.
             for (String name : get(SERVICES).getAsJsonObject().keySet()) {
                 if (name.equalsIgnoreCase(service)) {
                     return instances(get(HEALTH + ApiQuery.encoded(name)));
@@ -105,7 +109,8 @@ final class CachedDirectory implements DnsDirectory {
         return known == null ? List.of() : instances(known);
     }
 
-    /// Members execute the query each time, as its result can be in another data centre.
+    /// Executes a prepared query at a member. The result is never cached, because it can come from
+    /// another data centre.
     @Override
     public @Nullable QueryResult query(String name) {
         if (!datacenter.isEmpty()) {
@@ -151,8 +156,9 @@ final class CachedDirectory implements DnsDirectory {
         return cached != null && cached.ageMillis(System.currentTimeMillis()) == 0;
     }
 
-    /// For a service that clients have read over HTTP only, while no member responds. Returns null if none
-    /// has, and for other data centres.
+    /// Returns the instances of a service from a response that was cached for an HTTP client. This
+    /// is the fallback while no member responds. Returns null if there is no such response, or if
+    /// this directory is for another data centre.
     private @Nullable JsonElement readOverHttp(String service) {
         if (!datacenter.isEmpty()) {
             return null;

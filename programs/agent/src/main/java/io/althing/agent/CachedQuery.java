@@ -8,20 +8,22 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The last response to one query. A thread keeps it new with blocking queries, until no client has
-/// asked for it for a while.
+/// Holds the latest response to one query. A thread keeps the response current with blocking
+/// queries, until no client has requested it for 30 minutes. Thread-safe.
 final class CachedQuery {
     private static final long WAIT_SECONDS = 60;
     private static final Duration TIMEOUT = Duration.ofSeconds(WAIT_SECONDS + 20);
     private static final long RETRY_MILLIS = 1_000;
 
-    /// The status of a member that has too many requests.
+    /// The HTTP status with which an overloaded member rejects a request.
     private static final int OVERLOADED = 429;
 
-    /// A list that changes more often is read ten times in a second.
+    /// The pause between two refreshes. It limits a result that changes constantly to ten reads per
+    /// second.
     private static final long REFRESH_MILLIS = 100;
 
-    /// A response that was confirmed within this time counts as current: two probes, and their delay.
+    /// A response that a member has confirmed within this time counts as current. The time covers
+    /// two probes of the member and their delay.
     private static final long CURRENT_MILLIS = 5_000;
 
     private static final long UNUSED_MILLIS = TimeUnit.MINUTES.toMillis(30);
@@ -41,7 +43,7 @@ final class CachedQuery {
     private boolean hasTried;
     private long usedMillis;
 
-    /// @param uri without parameters of blocking queries
+    /// @param uri the path and query, without the parameters of blocking queries
     CachedQuery(Servers servers, CacheFiles files, InstantSource clock, String uri, String token) {
         this.servers = servers;
         this.files = files;
@@ -51,10 +53,11 @@ final class CachedQuery {
         this.token = token;
     }
 
-    /// Waits until the response has another index than the client knows, or the time is over.
+    /// Waits until the index of the cached response differs from the given index, or until the time
+    /// is over, and returns the response.
     ///
-    /// @param index 0 for any response
-    /// @return null if there has never been one
+    /// @param index the last index that the client has seen; 0 to accept any response
+    /// @return the latest response, or null if there has never been one
     @Nullable
     CachedResponse await(long index, Duration time) throws InterruptedException {
         long nanos = time.toNanos();
@@ -77,7 +80,8 @@ final class CachedQuery {
         return cached == null ? hasTried : index == 0 || cached.response().index() != index;
     }
 
-    /// Runs until no client uses the query, or it cannot be cached.
+    /// Keeps the response current. Returns when no client uses the query any more, or when a
+    /// response has no index and so cannot be watched.
     void refresh() {
         long index = 0;
         boolean isWanted = true;
@@ -87,13 +91,13 @@ final class CachedQuery {
                 ServerResponse response =
                         servers.await(blocking(index), token, TIMEOUT, millis -> confirm(known, millis));
                 if (response.status() < 500 && response.status() != OVERLOADED) {
-                    // After a restore of the cluster the index can be lower; then begin anew.
+                    // The index can go down after the cluster was restored from a backup. Start again from 0 then.
                     index = response.index() < index ? 0 : response.index();
                     isWanted = received(response);
                     continue;
                 }
             } catch (IOException _) {
-                // Below.
+                // Handled below, like an error status.
             }
             index = 0;
             lost();
@@ -106,7 +110,7 @@ final class CachedQuery {
                 : uri + (uri.contains("?") ? "&" : "?") + "index=" + index + "&wait=" + WAIT_SECONDS + "s";
     }
 
-    /// A member had nothing newer than this index at that time.
+    /// Records that at the given time a member had no response newer than this index.
     private void confirm(long index, long millis) {
         lock.lock();
         try {
@@ -121,7 +125,8 @@ final class CachedQuery {
         files.confirm(uri, token, millis);
     }
 
-    /// No member responds: clients get the last response, if need be that of an earlier run.
+    /// Handles a failed refresh, and pauses before the retry. Clients keep getting the last
+    /// response. If there is none in memory, it is loaded from disk.
     private void lost() {
         lock.lock();
         try {
@@ -137,7 +142,7 @@ final class CachedQuery {
         }
     }
 
-    /// Lets clients read meanwhile.
+    /// Sleeps with the lock released, so that clients can read in the meantime.
     private void pause(long millis) {
         try {
             long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
@@ -149,7 +154,7 @@ final class CachedQuery {
         }
     }
 
-    /// Returns whether to go on.
+    /// Stores a new response and wakes the waiting clients. Returns whether to keep refreshing.
     private boolean received(ServerResponse response) {
         CachedResponse received = new CachedResponse(response, clock.millis());
         lock.lock();

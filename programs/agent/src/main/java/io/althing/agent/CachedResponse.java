@@ -1,8 +1,9 @@
 package io.althing.agent;
 
-/// A response with the time when a member last confirmed it.
+/// A cached response, with the time at which a member last confirmed that it is current.
 record CachedResponse(ServerResponse response, long confirmedMillis) {
-    /// The same while a member confirms it: it does not age.
+    /// Returns a copy whose age is always 0. It is used while a member keeps confirming the
+    /// response.
     CachedResponse current() {
         return new CachedResponse(response, Long.MAX_VALUE);
     }

@@ -20,12 +20,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the services and checks of `--config-dir` registered, and removes those whose definition is
-/// gone, also if that happened while the agent did not run. Any thread; methods wait for members.
+/// Keeps the services and checks that are defined in `--config-dir` registered. It deregisters a
+/// service or check whose definition was removed, even if that happened while the agent was not
+/// running. Thread-safe; methods block while they call a member.
 final class ConfiguredServices {
     private static final System.Logger LOG = System.getLogger(ConfiguredServices.class.getName());
 
-    /// After so many polls, the agent looks for registrations that a client has removed.
+    /// Once in this many polls, the agent checks whether a client has deregistered one of the
+    /// definitions, and registers it again.
     private static final int POLLS_PER_COMPARISON = 30;
 
     private final Servers servers;
@@ -34,7 +36,8 @@ final class ConfiguredServices {
     private final Path directory;
     private final Path file;
 
-    /// The keys of all that may be registered from files. Guarded by this, as are the other fields.
+    /// The keys of all definitions that this agent may have registered from files. The set is saved
+    /// on disk. Guarded by this, like the other fields.
     private final Set<String> owned = new TreeSet<>();
 
     private final Map<String, Definition> registered = new TreeMap<>();
@@ -43,7 +46,9 @@ final class ConfiguredServices {
     private volatile List<String> problems = List.of();
     private long polls;
 
-    /// @throws IOException if a file is not valid
+    /// Reads the definitions in the directory, without registering them yet.
+    ///
+    /// @throws IOException if a file cannot be read or is invalid
     ConfiguredServices(Servers servers, ScriptCommands scripts, AgentOptions options, Path directory)
             throws IOException {
         this.servers = servers;
@@ -68,18 +73,20 @@ final class ConfiguredServices {
         }
     }
 
-    /// Takes changed files once they are the same in two polls: one may be half written.
+    /// Reads the files and updates the registry. A change is applied only when two polls in a row
+    /// see the same content, because a file may be half written.
     synchronized void poll() {
         synchronize(false);
     }
 
-    /// Takes the files as they are now.
+    /// Applies the current files at once. Returns status 200, or status 500 with the list of
+    /// problems.
     synchronized ServerResponse reload() {
         synchronize(true);
         return ServerResponse.text(problems.isEmpty() ? 200 : 500, String.join("\n", problems));
     }
 
-    /// How many definitions or files are not in force.
+    /// Returns the number of definitions or files that could not be applied.
     int problemCount() {
         return problems.size();
     }
@@ -172,7 +179,8 @@ final class ConfiguredServices {
             }
             LOG.log(System.Logger.Level.INFO, "event=config_applied definition=\"{0}\"", each);
             if (each.kind().equals("service")) {
-                // That has removed the checks that are defined apart from the service.
+                // Registering the service has removed its separately defined checks, so they must be registered
+                // again.
                 registered.values().removeIf(other -> other.kind().equals("check"));
             }
             registered.put(each.key(), each);

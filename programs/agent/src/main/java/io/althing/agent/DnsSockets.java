@@ -18,14 +18,15 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Answers DNS queries over UDP and TCP. Each has a thread of its own, since the first query for a
-/// name waits for a member.
+/// Answers DNS queries over UDP and TCP. Each UDP query and each TCP connection has its own thread,
+/// because the first query for a name blocks until a member responds.
 final class DnsSockets implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(DnsSockets.class.getName());
     private static final int QUERY_BYTES_MAX = 4_096;
     private static final int IDLE_MILLIS = 10_000;
 
-    /// Queries over UDP beyond that are dropped, and so are connections.
+    /// The limit for concurrent UDP queries, and separately for TCP connections. Further queries
+    /// and connections are dropped.
     private static final int CONCURRENT_MAX = 1_000;
 
     private final DatagramSocket udp;
@@ -52,7 +53,8 @@ final class DnsSockets implements AutoCloseable {
         return udp.getLocalPort();
     }
 
-    /// Returns false if too many run.
+    /// Runs a task on a new virtual thread. Returns false, without running it, if the semaphore has
+    /// no permit.
     private static boolean start(Semaphore running, Runnable task) {
         if (!running.tryAcquire()) {
             return false;
@@ -88,7 +90,10 @@ final class DnsSockets implements AutoCloseable {
         }
     }
 
-    /// @param isAdmitted whether the network of the client may receive more than it has sent
+    /// Answers one UDP query.
+    ///
+    /// @param isAdmitted whether the client's network is within its rate limit; if not, the client
+    ///     is only told to retry over TCP
     private void respond(byte[] query, InetSocketAddress client, boolean isAdmitted) {
         byte[] response = isAdmitted ? response(query, client.getAddress(), true) : responder.referToTcp(query);
         if (response != null) {

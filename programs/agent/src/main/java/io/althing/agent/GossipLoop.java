@@ -17,7 +17,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the gossip protocol on one thread, and executes what it decides.
+/// Runs the [Gossip] state machine on one thread, and executes its effects, such as sending
+/// packets. Thread-safe.
 final class GossipLoop implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(GossipLoop.class.getName());
     private static final long JOIN_RETRY_SECONDS = 5;
@@ -33,20 +34,22 @@ final class GossipLoop implements AutoCloseable {
     private volatile int localHealth;
     private @Nullable ScheduledFuture<?> tick;
 
-    /// Must not block.
+    /// Sends messages to other agents. Its methods must not block.
     interface Network {
         void send(String to, List<GossipMessage> messages);
 
-        /// Exchanges tables; the result goes to [#receiveTable].
+        /// Starts an exchange of agent tables with another agent, and later passes the received
+        /// table to [#receiveTable].
         void exchange(String to);
     }
 
-    /// Must not block.
+    /// Records the findings of gossip in the service registry. Its methods must not block.
     interface Registry {
-        /// Records that an agent failed; then calls [#recorded].
+        /// Records that an agent has failed, and calls [#recorded] when that is done.
         void recordFailure(Agent failed);
 
-        /// Others took this agent for failed, and the registry may have it so.
+        /// Marks this agent as alive again. Called when other agents have wrongly suspected it, so
+        /// the registry may list it as failed.
         void recordAlive();
     }
 
@@ -58,7 +61,8 @@ final class GossipLoop implements AutoCloseable {
         this.registry = registry;
     }
 
-    /// Contacts other agents until one of them responds.
+    /// Contacts the given agents in the background, and retries until this agent knows at least one
+    /// other agent.
     void join(List<String> others) {
         execute(() -> {
             if (gossip.agents().size() == 1 && !others.isEmpty()) {
@@ -69,7 +73,8 @@ final class GossipLoop implements AutoCloseable {
         step(new GossipInput.Tick());
     }
 
-    /// 0 if this agent works well: see [Gossip#localHealth].
+    /// Returns 0 if this agent works well, and more if it seems to be slow. See
+    /// [Gossip#localHealth].
     int localHealth() {
         return localHealth;
     }
@@ -110,13 +115,13 @@ final class GossipLoop implements AutoCloseable {
                 try {
                     task.run();
                 } catch (RejectedExecutionException _) {
-                    // The agent stops.
+                    // The agent is stopping.
                 } catch (RuntimeException e) {
                     LOG.log(System.Logger.Level.ERROR, "event=gossip_failed", e);
                 }
             });
         } catch (RejectedExecutionException _) {
-            // The agent stops.
+            // The agent is stopping.
         }
     }
 
@@ -142,7 +147,8 @@ final class GossipLoop implements AutoCloseable {
         }
     }
 
-    /// Tells the others that this agent stops, and waits until enough of them know.
+    /// Announces to the other agents that this agent is leaving, and waits up to five seconds until
+    /// the announcement has been spread.
     void leave() {
         step(new GossipInput.Leave());
         try {

@@ -26,21 +26,24 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Sends packets over UDP, and exchanges tables over TCP, on the same port.
+/// The network of the gossip protocol. It sends encrypted packets over UDP, and exchanges the
+/// tables of known agents over TCP, both on the same port.
 final class GossipSockets implements GossipLoop.Network, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(GossipSockets.class.getName());
     private static final int PACKET_BYTES_MAX = 65_535;
 
-    /// Each takes at most half a kilobyte.
+    /// The number of agents in one packet of a table exchange. An agent takes at most half a
+    /// kilobyte.
     private static final int PACKET_AGENTS_MAX = 100;
 
     private static final int TABLE_AGENTS_MAX = 200_000;
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /// For a whole exchange: a sender of one byte now and then must not occupy one forever.
+    /// The deadline for a whole incoming table exchange, so that a peer that sends very slowly
+    /// cannot hold a connection forever.
     private static final int EXCHANGE_SECONDS_MAX = 60;
 
-    /// Connections beyond that are closed at once.
+    /// The limit for concurrent incoming table exchanges. Further connections are closed at once.
     private static final int EXCHANGES_MAX = 32;
 
     private final DatagramSocket udp;
@@ -104,7 +107,7 @@ final class GossipSockets implements GossipLoop.Network, AutoCloseable {
         try {
             udp.send(new DatagramPacket(packet, packet.length, AgentOptions.address(to)));
         } catch (IOException | IllegalArgumentException e) {
-            // As good as lost on the way: the protocol expects that.
+            // Treat this like a lost packet, which the protocol tolerates.
             LOG.log(System.Logger.Level.DEBUG, "event=packet_not_sent to={0} reason=\"{1}\"", to, e.toString());
         }
     }
@@ -145,9 +148,10 @@ final class GossipSockets implements GossipLoop.Network, AutoCloseable {
         }
     }
 
-    /// Exchanges tables with an agent, and returns when that is done.
+    /// Exchanges the table of known agents with another agent, and blocks until the exchange is
+    /// complete.
     ///
-    /// @throws IllegalArgumentException if the address is not valid
+    /// @throws IllegalArgumentException if the address is invalid
     void join(String to, GossipLoop receiver) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(AgentOptions.address(to), TIMEOUT_MILLIS);
@@ -197,8 +201,9 @@ final class GossipSockets implements GossipLoop.Network, AutoCloseable {
         }
     }
 
-    /// Writes agents in packets like those over UDP, each after its length, and an empty one at the end. So
-    /// the other side never holds more than one that it has not authenticated.
+    /// Writes a table of agents as a series of encrypted packets. Each packet is preceded by its
+    /// length, and a packet without agents marks the end. So the receiver never buffers more than
+    /// one unauthenticated packet.
     private void write(Socket socket, Collection<Agent> agents) throws IOException {
         var out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
         List<Agent> some = new ArrayList<>(PACKET_AGENTS_MAX);

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The threads that wait at the ports of one protocol.
+/// The threads that listen on the UDP and TCP ports of one protocol.
 final class ListenerThreads {
     private static final Duration END = Duration.ofSeconds(5);
 
@@ -14,7 +14,8 @@ final class ListenerThreads {
         threads.add(Thread.ofPlatform().name(name).daemon(true).start(task));
     }
 
-    /// Waits until the threads have ended, after their sockets were closed: only then are the ports free.
+    /// Waits for the threads to end. Call it after closing their sockets: the ports are free only
+    /// when the threads have ended.
     void awaitEnd() {
         try {
             for (Thread thread : threads) {

@@ -31,8 +31,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the health checks of services on this machine, and reports changes to the registry. They run on
-/// while no member responds.
+/// Runs the health checks of the services on this machine, and reports changed results to the
+/// registry. The checks keep running while no member responds.
 final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LocalChecks.class.getName());
     private static final int RUNS_MAX = 32;
@@ -74,7 +74,8 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
         reader.start();
     }
 
-    /// Reads the checks of the node again when one changes.
+    /// Watches the checks of this node in the registry, and updates the schedule when they change.
+    /// Returns when the agent stops.
     private void follow() {
         String uri = "/v1/health/node/" + ApiQuery.encoded(options.node()) + "?" + HealthRoutes.RUN_BY_AGENT;
         long index = 0;
@@ -87,7 +88,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
                 }
             } while (!stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException _) {
-            // The agent stops.
+            // The agent is stopping.
         }
     }
 
@@ -119,7 +120,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
         try {
             timers.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
-            // The agent stops.
+            // The agent is stopping.
         }
     }
 
@@ -128,7 +129,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
         return checks.get(id.name());
     }
 
-    /// Members do this.
+    /// Always throws, because alias checks are evaluated by the members and never by an agent.
     @Override
     public CheckResult alias(Check check) {
         throw new UnsupportedOperationException(check.toString());

@@ -15,10 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps this machine's node in the registry, and records there that other machines failed. Writes
-/// only what is missing or different.
+/// Keeps this machine registered as a node, and marks the nodes of failed agents as critical. It
+/// reads first, and writes only if the registry differs.
 final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
-    /// The check of each node that says whether its agent runs. Consul's clients know its name.
+    /// The ID of the node check that shows whether the node's agent is alive. Consul's clients rely
+    /// on this name.
     private static final String CHECK = "serfHealth";
 
     private static final System.Logger LOG = System.getLogger(NodeRegistry.class.getName());
@@ -49,7 +50,7 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
         try {
             executor.execute(task);
         } catch (RejectedExecutionException _) {
-            // The agent stops.
+            // The agent is stopping.
         }
     }
 
@@ -58,7 +59,7 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
         try {
             executor.schedule(this::repeat, delay, TimeUnit.SECONDS);
         } catch (RejectedExecutionException _) {
-            // The agent stops.
+            // The agent is stopping.
         }
     }
 
@@ -67,7 +68,8 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
         execute(this::register);
     }
 
-    /// Returns whether the node is registered, with its address and a passing check.
+    /// Registers the node, unless it already has the right address and a passing check. Returns
+    /// whether the node is registered now.
     private boolean register() {
         try {
             JsonObject check = check(node);
@@ -120,7 +122,7 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
         return servers.send("PUT", uri, token, body.toString().getBytes(StandardCharsets.UTF_8), Servers.SHORT);
     }
 
-    /// The check of a node, or null if there is none.
+    /// Returns the `serfHealth` check of a node, or null if the node has none.
     private @Nullable JsonObject check(String of) throws IOException {
         JsonArray checks = JsonParser.parseString(
                         read("/v1/health/node/" + ApiQuery.encoded(of)).text())
@@ -146,8 +148,9 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
         return check;
     }
 
-    /// The condition on the last change lets only one witness write, and none after the agent came
-    /// back.
+    /// Marks the node of a failed agent as critical, in the background. The write is a
+    /// compare-and-set. So only one of the agents that saw the failure succeeds, and none
+    /// overwrites a registration that the agent made in between.
     @Override
     public void recordFailure(Agent failed) {
         execute(() -> {
@@ -187,7 +190,7 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
         return response.status() == 200;
     }
 
-    /// Removes the node with its services.
+    /// Removes this node and its services from the registry.
     void deregister() {
         var removed = new JsonObject();
         removed.addProperty("Node", node);

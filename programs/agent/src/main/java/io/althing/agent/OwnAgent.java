@@ -19,16 +19,18 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The requests that are about this agent and the others it gossips with.
+/// Answers the HTTP requests that are about this agent itself or about its gossip peers, such as
+/// `/v1/agent/self` and `/v1/agent/members`.
 final class OwnAgent {
-    /// The version of Consul whose API members have.
+    /// The Consul version that the agent reports. The members implement the API of this version.
     private static final String API_VERSION = "1.22.0";
 
     private static final int ALIVE = 1;
     private static final int LEFT = 3;
     private static final int FAILED = 4;
 
-    /// An agent knows no users, so a member checks the requests of a route that is not public.
+    /// An HTTP route that the agent serves itself. The agent knows no users, so it lets a member
+    /// check the permission for a route that is not public.
     private record Route(String method, String pattern, RouteAccess access, Function<ApiQuery, ServerResponse> handler)
             implements RoutePattern {
         Route(String method, String pattern, Function<ApiQuery, ServerResponse> handler) {
@@ -72,7 +74,7 @@ final class OwnAgent {
                 && found.route().access != RouteAccess.PUBLIC;
     }
 
-    /// Returns null for a request that a member answers.
+    /// Returns the response to a request, or null if the request must be forwarded to a member.
     @Nullable
     ServerResponse respond(String method, ApiQuery request) {
         return router.find(method, request.path()) instanceof HttpRouter.Found<Route> found
@@ -82,7 +84,7 @@ final class OwnAgent {
 
     private ServerResponse members(ApiQuery request) {
         var members = new JsonArray();
-        // As in Consul, only servers know the servers of data centres.
+        // As in Consul, only servers know the WAN members, so an agent returns an empty list.
         if (request.value("wan").isEmpty()) {
             gossip.agents().forEach(agent -> members.add(member(agent)));
         }
@@ -90,7 +92,8 @@ final class OwnAgent {
                 Filter.parse(request.value("filter")).apply(members).toString());
     }
 
-    /// A member would describe its own machine.
+    /// Rejects a request with status 501. Forwarding it would be wrong, because the member would
+    /// describe its own machine.
     private static ServerResponse refuse(ApiQuery request) {
         return ServerResponse.text(501, "an agent does not serve " + request.path() + ": scrape /metrics on this port");
     }

@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The queries that clients on this machine repeat.
+/// Caches the responses to the queries of local clients, and keeps them current in the background.
+/// Thread-safe.
 final class QueryCache {
-    /// More queries go to the members each time.
+    /// The maximum number of cached queries. Further queries are not cached.
     private static final int QUERIES_MAX = 1_000;
 
     private final Servers servers;
@@ -17,7 +18,8 @@ final class QueryCache {
     private final InstantSource clock;
     private final Map<Key, CachedQuery> queries = new ConcurrentHashMap<>();
 
-    /// Clients with different tokens may read different things.
+    /// Identifies a cached query. The token is part of the key, because clients with different
+    /// tokens may be allowed to read different data.
     private record Key(String uri, String token) {}
 
     QueryCache(Servers servers, CacheFiles files, InstantSource clock) {
@@ -30,9 +32,13 @@ final class QueryCache {
         return queries.size();
     }
 
-    /// @param uri without parameters of blocking queries
-    /// @param index as in [CachedQuery#await]
-    /// @return null if no member responds, and there has never been a response
+    /// Returns the cached response to a query, and starts caching the query if it is new. Waits as
+    /// [CachedQuery#await] does.
+    ///
+    /// @param uri the path and query, without the parameters of blocking queries
+    /// @param index the last index that the client has seen; 0 to accept any response
+    /// @return null if the query is new and the cache is full, or if no member has ever responded
+    ///     to it
     @Nullable
     CachedResponse get(String uri, String token, long index, Duration time) throws InterruptedException {
         Key key = new Key(uri, token);
@@ -44,16 +50,17 @@ final class QueryCache {
             query = queries.computeIfAbsent(key, this::start);
         }
         CachedResponse cached = query.await(index, time);
-        // Frozen members neither respond nor refuse.
+        // A frozen member neither responds nor fails, so the query may not have loaded its file yet.
         return cached == null ? files.read(uri, token) : cached;
     }
 
-    /// Asks a member, for what is never cached.
+    /// Sends a GET request straight to a member, bypassing the cache.
     ServerResponse ask(String uri, String token, Duration timeout) throws IOException {
         return servers.get(uri, token, timeout);
     }
 
-    /// What is known without asking a member; null if no client has read it in the last days.
+    /// Returns the response from memory or disk, without calling a member. Returns null if the
+    /// query has not been cached in the last days.
     @Nullable
     CachedResponse known(String uri, String token) throws InterruptedException {
         CachedQuery query = queries.get(new Key(uri, token));

@@ -21,8 +21,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The commands of the script checks that were registered at this agent, by the ID of the check. They
-/// are in a file and not in the registry, so that no client of the registry can choose what runs here.
+/// Stores the commands of the script checks that were registered at this agent, by check ID. The
+/// commands are kept in a local file and not in the registry, so that no client of the registry can
+/// choose what runs on this machine. Thread-safe.
 final class ScriptCommands {
     private static final System.Logger LOG = System.getLogger(ScriptCommands.class.getName());
 
@@ -30,8 +31,9 @@ final class ScriptCommands {
     private final AgentOptions options;
     private final Path file;
 
-    /// Guarded by this, also while a member is asked: a check that is new in the registry must not be
-    /// run or taken for removed before its command is here.
+    /// The commands by check ID. Guarded by this. The lock is held during calls to a member, so
+    /// that a newly registered check is neither run nor treated as removed before its command is
+    /// stored here.
     private final Map<String, List<String>> commands = new TreeMap<>();
 
     ScriptCommands(Servers servers, AgentOptions options) throws IOException {
@@ -50,12 +52,14 @@ final class ScriptCommands {
         }
     }
 
-    /// Empty if the check may not run.
+    /// Returns the command of a check, or an empty list if the check is unknown or scripts are
+    /// disabled.
     synchronized List<String> command(String id) {
         return options.runsScripts() ? commands.getOrDefault(id, List.of()) : List.of();
     }
 
-    /// The commands that a request registers. None if it is not valid: a member then says why.
+    /// Returns the script commands in a registration request, by check ID. Returns an empty map for
+    /// other requests, and for an invalid request, which a member will then reject.
     Map<String, List<String>> commandsIn(String path, byte[] body) {
         boolean isService = path.equals("/v1/agent/service/register");
         if (!isService && !path.equals("/v1/agent/check/register")) {
@@ -79,7 +83,7 @@ final class ScriptCommands {
         }
     }
 
-    /// Passes a registration on, and keeps its commands if the member permits it.
+    /// Forwards a registration to a member, and stores its commands if the member accepts it.
     ///
     /// @throws IOException if no member responds
     synchronized ServerResponse register(Map<String, List<String>> added, String uri, String token, byte[] body)
@@ -100,9 +104,11 @@ final class ScriptCommands {
         return response;
     }
 
-    /// Removes the commands of checks that are gone: a client of the registry could bring them back.
+    /// Deletes the commands of checks that were deregistered. Otherwise a client of the registry
+    /// could run such a command by registering the check ID again.
     ///
-    /// @param cached the checks of this node. They can be older than a registration, so a member decides
+    /// @param cached the cached checks of this node. The cache can be older than a registration, so
+    ///     a member is asked before a command is deleted
     synchronized void removeDeregistered(JsonArray cached) {
         if (scriptIds(cached).containsAll(commands.keySet())) {
             return;
@@ -133,7 +139,7 @@ final class ScriptCommands {
     }
 
     private void save() throws IOException {
-        // Only its owner can read a temporary file. Arguments can be passwords.
+        // A temporary file is readable only by its owner. That matters because the arguments can contain passwords.
         Path written = Files.createTempFile(options.dataDirectory(), "script-checks", ".new");
         try {
             Files.writeString(written, new Gson().toJson(commands), StandardOpenOption.WRITE, StandardOpenOption.SYNC);

@@ -3,9 +3,9 @@ package io.althing.agent;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/// A response of a member or of this agent.
+/// An HTTP response from a member or from this agent.
 ///
-/// @param headers those that clients of Consul know
+/// @param headers only the headers that are passed on to Consul's clients
 record ServerResponse(int status, Map<String, String> headers, byte[] body) {
     static final String INDEX = "X-Consul-Index";
 
@@ -23,7 +23,7 @@ record ServerResponse(int status, Map<String, String> headers, byte[] body) {
                 status, Map.of("Content-Type", "text/plain; charset=utf-8"), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// 0 if there is none.
+    /// Returns the value of the header `X-Consul-Index`, or 0 if it is missing.
     long index() {
         String index = headers.getOrDefault(INDEX, "0");
         return index.matches("\\d{1,18}") ? Long.parseLong(index) : 0;

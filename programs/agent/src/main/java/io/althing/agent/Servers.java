@@ -20,9 +20,10 @@ import java.util.concurrent.Future;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
-/// The members of the cluster, as one HTTP server. Stays with one member until it fails.
+/// An HTTP client for the Consul API of the members. It uses one member until that member fails,
+/// and then moves to the next. Thread-safe.
 final class Servers {
-    /// For requests that do not wait for a change.
+    /// The timeout for requests that are not blocking queries.
     static final Duration SHORT = Duration.ofSeconds(10);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -52,20 +53,23 @@ final class Servers {
         this(members, "");
     }
 
-    /// @param ownToken shows members that a registration comes through this agent; empty for none
+    /// @param ownToken the agent's token, which proves to members that a registration comes through
+    ///     this agent; empty for none
     Servers(List<URI> members, String ownToken) {
         this.ownToken = ownToken;
         this.members = members;
     }
 
-    /// Reads from any member that responds.
+    /// Sends a GET request, and tries the members in turn until one responds.
     ServerResponse get(String uri, String token, Duration timeout) throws IOException {
         return send("GET", uri, token, new byte[0], timeout);
     }
 
-    /// As [#get], for a query that may wait for a change. Moves to another member when a probe fails.
+    /// Sends a blocking query. It works like [#get], but also moves to another member when [#probe]
+    /// finds that the current member has failed.
     ///
-    /// @param onConfirmed gets the times of probes at which its member served and had not responded to it
+    /// @param onConfirmed is called with the time of each successful probe during the wait. At that
+    ///     time the member was healthy and had no newer result
     ServerResponse await(String uri, String token, Duration timeout, LongConsumer onConfirmed) throws IOException {
         return sendToAny(true, member -> {
             var response = begin(member, "GET", uri, token, new byte[0], timeout);
@@ -79,8 +83,9 @@ final class Servers {
         });
     }
 
-    /// Asks the members with open queries whether they serve. A query cannot tell a member that has
-    /// nothing new from one that is frozen or cut off.
+    /// Checks that each member with an open blocking query responds and has a leader, and moves the
+    /// queries away from a member that fails. A blocking query alone cannot distinguish a member
+    /// that has no news from one that is frozen or cut off.
     void probe(long nowMillis) {
         openQueries.stream().collect(Collectors.groupingBy(OpenQuery::member)).forEach((member, queries) -> {
             if (hasLeader(member)) {
@@ -106,9 +111,10 @@ final class Servers {
         }
     }
 
-    /// Sends a request. One that may have changed something is not sent again.
+    /// Sends a request, and tries the next member after a failure. A write is retried only if the
+    /// connection could not be opened, because otherwise it may already have taken effect.
     ///
-    /// @param uri path and query
+    /// @param uri the path and query
     /// @throws IOException if no member responds
     ServerResponse send(String method, String uri, String token, byte[] body, Duration timeout) throws IOException {
         return sendToAny(method.equals("GET"), member -> finish(begin(member, method, uri, token, body, timeout)));
@@ -130,7 +136,7 @@ final class Servers {
                     current = member;
                     return response;
                 }
-                // A member without a leader: another one may have one.
+                // This member may have no leader while another member has one, so try the next.
                 failed = response;
             } catch (ConnectException | HttpConnectTimeoutException e) {
                 failure = e;
@@ -149,7 +155,7 @@ final class Servers {
 
     private Future<HttpResponse<byte[]>> begin(
             URI member, String method, String uri, String token, byte[] body, Duration timeout) {
-        // Not resolved: a path that begins with two slashes would name another host.
+        // Do not use URI.resolve: it would treat a path that begins with two slashes as another host.
         URI target = URI.create(member.getScheme() + "://" + member.getRawAuthority() + uri);
         HttpRequest.Builder request = HttpRequest.newBuilder(target)
                 .timeout(timeout)

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Ends a transfer to or from a client that stalls. Blocking writes have no timeout of their own, but an
-/// interrupt closes the socket that a virtual thread waits for.
+/// Aborts a read or write when the client stalls. Blocking writes have no timeout of their own.
+/// This class interrupts the thread instead, which closes the socket if the thread is virtual.
 final class TransferDeadline {
     @Limit(
             of = "time for a request to an agent, or its response, to be transferred",
@@ -20,9 +20,9 @@ final class TransferDeadline {
 
     private TransferDeadline() {}
 
-    /// Runs a transfer on the current thread, which must be a virtual one.
+    /// Runs a transfer with a deadline on the current thread, which must be a virtual thread.
     ///
-    /// @throws IOException also if the time has run out
+    /// @throws IOException if the transfer fails or the deadline passes
     static <T> T within(Duration time, Transfer<T> transfer) throws IOException {
         Thread thread = Thread.currentThread();
         var isLate = new CompletableFuture<Boolean>().completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS);

@@ -19,8 +19,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// `althing agent --stack`: checks one stack again and again. Each check reads the folder anew and
-/// has providers of its own, so that nothing of a failed one remains.
+/// A running `althing agent --stack`, which checks one stack for drift periodically. Each check
+/// reads the folder again and starts its own providers, so a failed check leaves nothing behind for
+/// the next one.
 public final class DriftAgent implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(DriftAgent.class.getName());
     private static final Duration APPROVAL_PERIOD = Duration.ofSeconds(1);
@@ -42,7 +43,9 @@ public final class DriftAgent implements AutoCloseable {
         this.remote = client.stack(options.name());
     }
 
-    /// @throws IOException if the folder does not exist
+    /// Starts the agent on a background thread.
+    ///
+    /// @throws IOException if the folder of the stack does not exist
     public static DriftAgent start(DriftOptions options) throws IOException {
         if (!Files.isDirectory(options.stack().folder())) {
             throw new IOException("--stack needs a folder with .tf files, and there is none at "
@@ -83,10 +86,10 @@ public final class DriftAgent implements AutoCloseable {
             }
         } catch (StackException | AlthingException e) {
             report(Objects.requireNonNullElse(e.getMessage(), "the check has failed"));
-            // Only a failure of the providers is a reason to spare them.
+            // Back off only if the plan or the apply has failed, to spare the providers.
             return new DriftCheck.Outcome(0, isPlanning && e instanceof StackException);
         } catch (RuntimeException e) {
-            // The message of a defect may have a value of the state.
+            // Leave out the message of an unexpected exception, because it may contain a value from the state.
             report("the agent has a defect: " + e.getClass().getName() + " at " + e.getStackTrace()[0]);
             return new DriftCheck.Outcome(0, true);
         } finally {
@@ -94,7 +97,8 @@ public final class DriftAgent implements AutoCloseable {
         }
     }
 
-    /// Returns false while another client works on the stack.
+    /// Returns whether the stack can be checked now, which is false while another client holds its
+    /// lock. Throws if the stack has no state or an interrupted apply.
     private boolean isReady() {
         StackSummary stack;
         try {
@@ -128,7 +132,8 @@ public final class DriftAgent implements AutoCloseable {
         }
     }
 
-    /// Waits for the next check, which an approval brings forward. Returns false at a stop.
+    /// Waits until the next check is due. The wait ends early when the pending plan is no longer
+    /// pending, for example after its approval. Returns false if the agent is stopping.
     private boolean pause(Duration time, long pendingPlan) {
         long endNanos = System.nanoTime() + time.toNanos();
         try {
@@ -152,12 +157,13 @@ public final class DriftAgent implements AutoCloseable {
             return remote.describe().plans().stream()
                     .noneMatch(each -> each.number() == plan && each.status() == StackPlan.Status.PENDING);
         } catch (AlthingException _) {
-            // The next check reports it.
+            // The next check reports the failure.
             return false;
         }
     }
 
-    /// Lets the running steps of an apply end, for at most a minute. The journal has what is done by then.
+    /// Stops the agent. If an apply is running, waits up to a minute for its current steps to
+    /// finish. The journal of the stack records the steps that have finished by then.
     @Override
     public void close() {
         stopped.countDown();

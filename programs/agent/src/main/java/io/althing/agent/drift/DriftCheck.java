@@ -13,16 +13,22 @@ import io.althing.stacks.state.ApplyListener;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// One check of a stack: it plans, reports the difference, and applies the plan if it may.
+/// One drift check of a stack. It creates a plan, reports the difference, and applies the plan if
+/// the policy or an approval allows that.
 record DriftCheck(Stack stack, RemoteStack remote, DriftOptions.Policy policy, String agent) {
     private static final System.Logger LOG = System.getLogger(DriftCheck.class.getName());
 
+    /// The result of a check, which decides when the next check runs.
+    ///
     /// @param pendingPlan the number of the plan that waits for approval; 0 for none
-    /// @param isStuck whether an apply has not removed the difference
+    /// @param isStuck whether the check has failed or an apply has left a difference; the agent
+    ///     then backs off
     record Outcome(long pendingPlan, boolean isStuck) {
         static final Outcome QUIET = new Outcome(0, false);
     }
 
+    /// Runs the check.
+    ///
     /// @throws StackException if the plan or the apply fails
     Outcome run() {
         Plan plan = stack.plan(PlanOptions.normal());
@@ -44,15 +50,18 @@ record DriftCheck(Stack stack, RemoteStack remote, DriftOptions.Policy policy, S
                 : new Outcome(submitted.status() == StackPlan.Status.PENDING ? submitted.number() : 0, false);
     }
 
-    /// The changes of an apply by another client would look like drift.
+    /// Returns whether another client has locked the stack or changed its state since the plan was
+    /// made. Such a plan is discarded, because the other client's changes would look like drift.
     private boolean isOvertaken(Plan plan) {
         StackSummary now = remote.describe().summary();
         return now.lock().isPresent()
                 || now.state().filter(state -> state.serial() == plan.serial()).isEmpty();
     }
 
-    /// The agent's files may be older than those that were applied last. Their plan would destroy
-    /// the newer resources, or undo changes although nothing has drifted.
+    /// Returns whether the plan repairs a drifted resource and deletes nothing. Only such a plan is
+    /// applied without approval, because the agent's files may be older than the files that were
+    /// applied last. A plan from old files would destroy newer resources, or undo changes although
+    /// nothing has drifted.
     private static boolean onlyRepairs(Plan plan) {
         return plan.pending().stream()
                         .anyMatch(change ->

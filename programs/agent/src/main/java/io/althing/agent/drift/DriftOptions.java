@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of an agent that watches a stack.
+/// The settings of an agent that checks a stack for drift.
 ///
-/// @param login `USER:PASSWORD`, or empty
+/// @param login `USER:PASSWORD`, or empty to connect without logging in
 public record DriftOptions(
         String name,
         StackOptions stack,
@@ -45,19 +45,23 @@ public record DriftOptions(
 
     private static final int INTERVAL_SECONDS_MAX = 7 * 86_400;
 
-    /// What the agent does about a difference.
+    /// What the agent does when it finds drift: only report it, apply the plan after an approval,
+    /// or apply repairs at once.
     public enum Policy {
         REPORT,
         APPROVE,
         CONVERGE
     }
 
-    /// Returns whether the arguments of `althing agent` name a stack.
+    /// Returns whether the arguments of `althing agent` contain `--stack`, which selects the drift
+    /// agent.
     public static boolean isSelected(List<String> arguments) {
         return arguments.stream().anyMatch(each -> each.equals("--stack") || each.startsWith("--stack="));
     }
 
-    /// @throws IllegalArgumentException if the arguments are wrong; the message names the flag
+    /// Parses the command line of the drift agent.
+    ///
+    /// @throws IllegalArgumentException if the arguments are invalid; the message names the flag
     public static DriftOptions parse(List<String> arguments, Map<String, String> environment) {
         var flags = new AgentFlags(arguments, Set.of("insecure-login"));
         Path folder = Path.of(flags.value("stack", ".")).toAbsolutePath().normalize();
@@ -103,7 +107,8 @@ public record DriftOptions(
         };
     }
 
-    /// The agent starts also while the cluster is away.
+    /// Returns the options for the client. The client connects lazily, so the agent can start while
+    /// the cluster is unreachable.
     AlthingOptions connection() {
         AlthingOptions options = AlthingOptions.defaults().lazily();
         if (!login.isEmpty()) {
@@ -118,7 +123,7 @@ public record DriftOptions(
         return allowsPlaintextLogin ? options.allowPlaintextLogin() : options;
     }
 
-    /// Leaves out the password.
+    /// Returns only the name of the stack, so that the password is never printed.
     @Override
     public String toString() {
         return "stack " + name;

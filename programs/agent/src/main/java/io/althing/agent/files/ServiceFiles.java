@@ -26,19 +26,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// What the files `*.hcl` and `*.json` of a directory define.
+/// The services and checks that are defined in the `*.hcl` and `*.json` files of a directory.
 ///
-/// @param definitions by [Definition#key], services before checks
-/// @param ignored the other settings, each with its file
+/// @param definitions the definitions by [Definition#key], with services before checks
+/// @param ignored the names of all other settings, each with the file that contains it
 public record ServiceFiles(Map<String, Definition> definitions, List<String> ignored) {
     @Limit(of = "file in the configuration directory of an agent", unit = Limit.Unit.BYTES)
     private static final int FILE_BYTES_MAX = 1 << 20;
 
-    /// A service or a check.
+    /// The definition of one service or one check.
     ///
     /// @param kind `service` or `check`, as in the paths of the API
-    /// @param body of its registration
-    /// @param token empty for that of the agent
+    /// @param body the JSON body of the registration request
+    /// @param token the token to register it with; empty to use the agent's token
     public record Definition(String kind, String id, String body, String token, String file) {
         public String key() {
             return kind + "/" + id;
@@ -50,7 +50,9 @@ public record ServiceFiles(Map<String, Definition> definitions, List<String> ign
         }
     }
 
-    /// @throws IOException with the file and the line, if a file cannot be read or is not valid
+    /// Reads and parses all configuration files of a directory.
+    ///
+    /// @throws IOException if a file cannot be read or is invalid; the message names the file
     public static ServiceFiles read(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new IOException("--config-dir " + directory + " is no directory");
@@ -63,7 +65,7 @@ public record ServiceFiles(Map<String, Definition> definitions, List<String> ign
                 read(file, all, ignored);
             }
         }
-        // A check can belong to a service of a later file.
+        // Sort services before checks, because a check can belong to a service that a later file defines.
         all.sort(Comparator.comparing(Definition::kind).reversed());
         Map<String, Definition> definitions = new LinkedHashMap<>();
         for (Definition each : all) {
@@ -127,7 +129,8 @@ public record ServiceFiles(Map<String, Definition> definitions, List<String> ign
         };
     }
 
-    /// Blocks of checks are a list. Other blocks of one name are merged.
+    /// Converts an HCL block to JSON. Nested `check` and `checks` blocks are collected into one
+    /// list. Other nested blocks with the same name are merged.
     private static JsonObject object(List<Member> members) {
         var object = new JsonObject();
         var checks = new JsonArray();

@@ -1,4 +1,4 @@
-/// Reads the services and checks in configuration files of Consul's agents.
+/// Parses the service and check definitions in the configuration files of a Consul agent.
 @NullMarked
 package io.althing.agent.files;
 

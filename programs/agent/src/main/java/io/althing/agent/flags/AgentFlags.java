@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The flags of an agent. Each is taken once, and [#end] refuses the rest. Methods throw an
-/// [IllegalArgumentException] whose message names the flag.
+/// The parsed flags of an agent. Reading a flag consumes it, and [#end] rejects the flags that were
+/// never read. For invalid input, methods throw an [IllegalArgumentException] whose message names
+/// the flag.
 public final class AgentFlags {
     private final Map<String, String> flags = new TreeMap<>();
 
@@ -44,7 +45,9 @@ public final class AgentFlags {
         return value == null ? otherwise : value;
     }
 
-    /// @param parser gets the empty text for a flag that is not given
+    /// Returns the value of a flag, converted by a parser.
+    ///
+    /// @param parser receives the empty string if the flag is absent
     public <T> T parsed(String name, Function<String, T> parser) {
         try {
             return parser.apply(value(name, ""));
@@ -62,7 +65,7 @@ public final class AgentFlags {
         return value == null ? null : Path.of(value);
     }
 
-    /// Returns the parts between commas.
+    /// Returns the comma-separated values of a flag; an empty list if the flag is absent.
     public List<String> words(String name) {
         String list = value(name, "");
         return list.isEmpty() ? List.of() : List.of(list.split(","));

@@ -1,4 +1,4 @@
-/// The command line of both kinds of agents.
+/// Parses the command line for all modes of `althing agent`.
 @NullMarked
 package io.althing.agent.flags;
 

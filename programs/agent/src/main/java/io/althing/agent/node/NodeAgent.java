@@ -26,7 +26,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/// A running node: `althing agent --node`.
+/// A running `althing agent --node`. It creates and owns the heartbeat, the watches, the pods, the
+/// Service proxy and the log server.
 public final class NodeAgent implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NodeAgent.class.getName());
     private static final Duration BACK_OFF = Duration.ofSeconds(10);
@@ -34,7 +35,8 @@ public final class NodeAgent implements AutoCloseable {
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final Duration REPORT_TIME = Duration.ofSeconds(2);
 
-    /// A member that does not respond takes one of these parts of the lease.
+    /// The number of heartbeats in one lease duration. The timeout of a request is derived from the
+    /// same fraction, so that the agent can try another member before the lease expires.
     private static final int BEATS_PER_LEASE = 4;
 
     private final NodeOptions options;
@@ -95,7 +97,8 @@ public final class NodeAgent implements AutoCloseable {
                 api, new NodeDescription(options, directory.id(), runtime.name(), logs.port()), logs.key(), events);
     }
 
-    /// Starts an agent. It registers its node as soon as a member serves.
+    /// Starts an agent. The agent registers its node in the background, as soon as a member is
+    /// reachable.
     ///
     /// @throws IOException if a port or a file cannot be used
     public static NodeAgent start(NodeOptions options) throws IOException {
@@ -158,7 +161,8 @@ public final class NodeAgent implements AutoCloseable {
         }
     }
 
-    /// Pods start only now: the name could have been that of another agent.
+    /// Starts the watches, and with them the pods, after the first successful registration. Before
+    /// that, the node name might belong to another agent.
     private void registered() {
         services.start();
         slices.start();
@@ -175,8 +179,9 @@ public final class NodeAgent implements AutoCloseable {
                         : "it runs no pods without --enable-commands");
     }
 
-    /// No pod starts before the node knows which NetworkPolicies select it. Two watches call this, and
-    /// the lock keeps an older copy of the pods from overtaking a newer one.
+    /// Passes the current pods to [NodePods]. It does nothing until the NetworkPolicies are known,
+    /// so that no pod starts without being checked against them. Two watches call this method; the
+    /// lock prevents an older list of pods from overwriting a newer one.
     private synchronized void podsChanged() {
         if (policies.isListed() && ownPods.isListed()) {
             pods.update(ownPods.current());
@@ -204,7 +209,8 @@ public final class NodeAgent implements AutoCloseable {
         proxy.close();
     }
 
-    /// Stops the processes of all pods. The pods stay on the node, and run again with its next agent.
+    /// Stops the agent and the processes of all pods. The pods stay assigned to the node, and the
+    /// next agent starts them again.
     @Override
     public void close() {
         isStopping = true;

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 
-/// What the Node object says about this machine.
+/// Builds the labels, taints and status of the Node object for this machine.
 ///
-/// @param id tells this agent from another one with the same name
+/// @param id distinguishes this agent from another agent that uses the same node name
 record NodeDescription(NodeOptions options, String id, String runtime, int logPort) {
     private static final String COMMANDS_DISABLED = "althing.io/commands-disabled";
     private static final String SYSTEM =
@@ -50,7 +50,8 @@ record NodeDescription(NodeOptions options, String id, String runtime, int logPo
         return node.withObjectProperty("spec").withArrayProperty("taints");
     }
 
-    /// Sets the labels, and the taint of a node that runs no commands. Others' are kept.
+    /// Sets the agent's labels on the node, and adds or removes the taint that marks a node without
+    /// `--enable-commands`. Other labels and taints are kept.
     ObjectNode withSettings(ObjectNode node) {
         ObjectNode labels = Metadata.of(node).withObjectProperty("labels");
         labels.put("kubernetes.io/hostname", options.name())

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 
-/// The data directory of a node, locked for one agent. Only its owner can list it, as volumes have
-/// Secrets.
+/// The data directory of a node, locked so that only one agent uses it. Only its owner can list the
+/// directory, because volumes contain Secrets.
 record NodeDirectory(Path path, String id, FileChannel lock) implements AutoCloseable {
     static NodeDirectory open(Path given) throws IOException {
         Path path = Files.createDirectories(given).toRealPath();

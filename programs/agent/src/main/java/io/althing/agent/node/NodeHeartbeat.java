@@ -18,7 +18,8 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Keeps the Node, its Lease and the Secret with its key for logs in the cluster. For one thread.
+/// Creates and renews three objects in the cluster: the Node, its Lease, and the Secret with the
+/// key that members need to fetch logs. Not thread-safe.
 final class NodeHeartbeat {
     private static final Duration STATUS_INTERVAL = Duration.ofMinutes(5);
 
@@ -28,7 +29,8 @@ final class NodeHeartbeat {
     private final byte[] logKey;
     private final Consumer<NodeEvent> events;
 
-    /// The Node that has the settings and the key of this agent; empty before the first success.
+    /// The uid of the Node for which this agent has written its settings and its log key; empty
+    /// before the first registration.
     private String registeredUid = "";
 
     NodeHeartbeat(NodeApi api, NodeDescription description, byte[] logKey, Consumer<NodeEvent> events) {
@@ -79,7 +81,8 @@ final class NodeHeartbeat {
                         + 1000 * lease.at("/spec/leaseDurationSeconds").asLong();
     }
 
-    /// The object is deleted with the Node.
+    /// Saves an object with the Node as its owner, so that the object is deleted together with the
+    /// Node.
     private void saveOwned(ApiResource type, ObjectNode object, JsonNode node) throws IOException {
         Metadata.of(object)
                 .putArray("ownerReferences")
@@ -91,7 +94,7 @@ final class NodeHeartbeat {
         api.save(type, object);
     }
 
-    /// Lets the scheduler know at once.
+    /// Marks the Node as not ready, so that the scheduler need not wait for the Lease to expire.
     void reportStop() throws IOException {
         Optional<ObjectNode> node = api.find(NODES, "", name);
         if (node.isPresent() && Metadata.uid(node.get()).equals(registeredUid)) {

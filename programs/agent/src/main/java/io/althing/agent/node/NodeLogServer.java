@@ -21,7 +21,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Sends logs to members that have the key of this node. [LogCipher] describes the connection.
+/// Serves container logs to the members, which authenticate with the log key of this node.
+/// [LogCipher] describes the protocol.
 final class NodeLogServer implements AutoCloseable {
     @Limit(of = "logs that one node sends at a time", beyond = "the connection is closed")
     private static final int CONNECTIONS_MAX = 256;
@@ -29,7 +30,9 @@ final class NodeLogServer implements AutoCloseable {
     private static final long REQUEST_SECONDS = 5;
 
     interface Logs {
-        /// @throws IOException with a message for the client
+        /// Returns a reader for the requested log.
+        ///
+        /// @throws IOException if there is no such log; the message is sent to the client
         ContainerLogReader find(LogRequest request) throws IOException;
     }
 
@@ -67,7 +70,7 @@ final class NodeLogServer implements AutoCloseable {
                         member.close();
                     }
                 } catch (IOException _) {
-                    // The socket is closed, or the process has too many files.
+                    // The socket is closed, or the process has run out of file descriptors.
                     LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
                 }
             }
@@ -92,7 +95,7 @@ final class NodeLogServer implements AutoCloseable {
             deadline.complete(request);
             respond(request, logs, cipher, in, member.getOutputStream());
         } catch (IOException | InterruptedException _) {
-            // The other side is no member, or its client has left.
+            // The peer is not a member, or the client that wanted the log has disconnected.
         } finally {
             deadline.complete(member);
             permits.release();

@@ -17,12 +17,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of an agent that is a node.
+/// The settings of an agent that runs as a Kubernetes node.
 ///
-/// @param token empty for none
-/// @param taints each with key, value and effect as its groups
-/// @param capacity the amounts that replace what the machine has
-/// @param logPort 0 for any
+/// @param token the bearer token; empty for none
+/// @param taints the parsed taints; the groups 1 to 3 of each match are key, value and effect
+/// @param capacity resource amounts that override the detected capacity of the machine
+/// @param logPort the port at which members fetch logs; 0 for any free port
 /// @param searchPath the `PATH` of containers
 public record NodeOptions(
         String name,
@@ -71,13 +71,16 @@ public record NodeOptions(
     private static final int PORT_MAX = 65_535;
     private static final Pattern TAINT = Pattern.compile("([^=:]+)=?([^:]*):(NoSchedule|PreferNoSchedule|NoExecute)");
 
-    /// Returns whether the arguments of `althing agent` have `--node` without a name.
+    /// Returns whether the arguments of `althing agent` select the node agent, which `--node`
+    /// without a value does. With a value, `--node` sets the name of a Consul agent.
     public static boolean isSelected(List<String> arguments) {
         int next = arguments.indexOf("--node") + 1;
         return next > 0 && (next == arguments.size() || arguments.get(next).startsWith("-"));
     }
 
-    /// @throws IllegalArgumentException if the arguments are wrong; the message names the flag
+    /// Parses the command line of the node agent.
+    ///
+    /// @throws IllegalArgumentException if the arguments are invalid; the message names the flag
     public static NodeOptions parse(List<String> arguments, Map<String, String> environment) {
         var flags = new AgentFlags(arguments, Set.of("node", COMMANDS));
         flags.isSet("node");
@@ -151,7 +154,7 @@ public record NodeOptions(
         return taint.toMatchResult();
     }
 
-    /// Leaves out the token.
+    /// Returns only the name of the node, so that the token is never printed.
     @Override
     public String toString() {
         return "node " + name;

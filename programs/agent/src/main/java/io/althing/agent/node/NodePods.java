@@ -16,14 +16,17 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// Has a worker for each pod of the node, and removes its files when the pod is gone.
+/// Runs a worker for each pod of this node, and deletes the files of a pod after the pod is
+/// deleted. Thread-safe.
 final class NodePods {
     private static final System.Logger LOG = System.getLogger(NodePods.class.getName());
 
-    /// For a pod that was deleted by force, or while this node was cut off.
+    /// The grace period for a pod whose object no longer exists, because it was deleted by force or
+    /// while this node was cut off.
     private static final long GONE_GRACE_SECONDS = 2;
 
-    /// Less than supervisors wait for the agent.
+    /// The longest grace period for pods when the agent stops. It is shorter than the time that
+    /// process supervisors wait for the agent.
     private static final long SUSPEND_GRACE_SECONDS = 10;
 
     private final NodeApi api;
@@ -31,7 +34,8 @@ final class NodePods {
     private final Path directory;
     private final Map<String, PodReporter> pods = new ConcurrentHashMap<>();
 
-    /// Guarded by this, like the changes of the map.
+    /// Whether the leftovers of an earlier agent have been removed. Guarded by this, like all
+    /// insertions into `pods`.
     private boolean isStarted;
 
     private boolean isClosed;
@@ -42,13 +46,15 @@ final class NodePods {
         this.directory = directory;
     }
 
+    /// Starts, updates and stops workers so that they match the given pods.
+    ///
     /// @param wanted all pods of the node by their uid
     synchronized void update(Map<String, ObjectNode> wanted) {
         if (isClosed) {
             return;
         }
         if (!isStarted) {
-            // Not sooner: while the cluster is away, old processes are better than none.
+            // Clean up only now that the cluster is reachable. Until then, the old processes are better than none.
             removeLeftovers(wanted);
             isStarted = true;
         }
@@ -100,7 +106,9 @@ final class NodePods {
         }
     }
 
-    /// @throws IOException if there is no such log; the message is for the client
+    /// Returns a reader for the log of a container.
+    ///
+    /// @throws IOException if there is no such log; the message is sent to the client
     ContainerLogReader log(LogRequest request) throws IOException {
         PodReporter pod = pods.get(request.podUid());
         if (pod == null) {
@@ -110,7 +118,8 @@ final class NodePods {
         return pod.worker().log(request);
     }
 
-    /// Stops all processes, and waits a little until the members know that.
+    /// Stops the processes of all pods, and then waits up to `reportTime` until their status is
+    /// written.
     void suspend(Duration reportTime) {
         synchronized (this) {
             isClosed = true;

@@ -14,12 +14,13 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the status of one pod, and completes its deletion. Its own thread waits for the members,
-/// so that the pod does not.
+/// Writes the status of one pod to the API, and deletes a terminating pod once its processes have
+/// ended. The reporter has its own thread, so a slow member never blocks the pod.
 final class PodReporter {
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
-    /// Changes that come together, such as a start and its readiness, make one write.
+    /// How long the reporter waits for further changes before it writes. So a start and the
+    /// readiness that follows it cause only one write.
     private static final Duration GATHERING = Duration.ofMillis(20);
 
     private final NodeApi api;
@@ -29,10 +30,12 @@ final class PodReporter {
     private volatile boolean isClosed;
     private volatile long reportedCount = -1;
 
-    /// The response to the last write, which may be newer than what the watch has sent.
+    /// The newest known version of the pod. It is the response to the last write while the watch
+    /// lags behind.
     private ObjectNode written;
 
-    /// The server may store a status in another form, which must not cause writes without end.
+    /// The status that was last sent. The server may normalize a status, so comparing only with the
+    /// stored status could cause endless writes.
     private @Nullable JsonNode sent;
 
     PodReporter(NodeApi api, PodWorker worker) {
@@ -45,7 +48,7 @@ final class PodReporter {
         return worker;
     }
 
-    /// Notes that the object no longer exists.
+    /// Stops the pod because its object no longer exists.
     void gone(long graceSeconds) {
         if (!isGone) {
             isGone = true;
@@ -53,7 +56,7 @@ final class PodReporter {
         }
     }
 
-    /// Returns when the object is gone.
+    /// Writes the status after each change. Returns when the pod's object no longer exists.
     void run() {
         var failure =
                 new RepeatedFailure("report the pod " + Metadata.namespace(written) + "/" + Metadata.name(written));
@@ -66,7 +69,7 @@ final class PodReporter {
                 reportedCount = count;
                 progress.signal();
             } catch (IOException | ApiStatusException e) {
-                // After a conflict, the watch brings the newer version.
+                // A conflict or a deleted pod is not a failure: the watch will deliver the change.
                 if (!(e instanceof ApiStatusException refusal && (refusal.code() == 409 || refusal.code() == 404))) {
                     failure.failed(e);
                 }
@@ -92,7 +95,7 @@ final class PodReporter {
         }
     }
 
-    /// Waits until the last status is written, and writes nothing after that.
+    /// Waits up to the timeout until the current status is written, and then stops reporting.
     void finish(Duration timeout) {
         long count = worker.changeCount();
         progress.await(() -> reportedCount >= count || isGone, timeout);

@@ -30,13 +30,15 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The Kubernetes API of the members, as one server. Stays with one member until it fails. Methods
-/// block, and throw an [IOException] if no member serves, or an [ApiStatusException] for a refusal.
+/// A client for the Kubernetes API of the members. It uses one member until that member fails, and
+/// then moves to the next. Methods block. They throw an [IOException] if no member is available,
+/// and an [ApiStatusException] if the member rejects the request. Thread-safe.
 public final class NodeApi implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final int WATCH_SECONDS = 300;
 
-    /// Returns the bearer token, which may change; empty for none.
+    /// Supplies the bearer token, or the empty string for none. It is called for each request, so
+    /// the token may change.
     public interface TokenSource {
         String token() throws IOException;
     }
@@ -47,11 +49,11 @@ public final class NodeApi implements AutoCloseable {
     private final Duration timeout;
     private final AtomicInteger current = new AtomicInteger();
 
-    /// The open watches with their members.
+    /// The response body of each open watch, with the index of the member that serves it.
     private final Map<InputStream, Integer> watches = new ConcurrentHashMap<>();
 
-    /// @param tls null for the authorities that the JDK trusts
-    /// @param timeout of a request to one member
+    /// @param tls the TLS context; null to trust the JDK's default certificate authorities
+    /// @param timeout the timeout of a request to one member
     public NodeApi(List<URI> members, TokenSource tokens, @Nullable SSLContext tls, Duration timeout) {
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
@@ -85,20 +87,24 @@ public final class NodeApi implements AutoCloseable {
         return send("PUT", path(type, object) + "/status", object);
     }
 
-    /// Deletes this object at once, and no other one with its name.
+    /// Deletes an object without a grace period. The uid must match, so a newer object with the
+    /// same name is not deleted.
     public void deleteNow(ApiResource type, ObjectNode object) throws IOException {
         ObjectNode options = ObjectJson.object().put("apiVersion", "v1").put("kind", "DeleteOptions");
         options.put("gracePeriodSeconds", 0).putObject("preconditions").put("uid", Metadata.uid(object));
         send("DELETE", path(type, object), options);
     }
 
-    /// @param continuation from the previous page; empty for the first
+    /// Returns one page of a list.
+    ///
+    /// @param continuation the token from the previous page; empty for the first page
     ObjectNode list(ApiResource type, String fieldSelector, String continuation) throws IOException {
         return send("GET", selected(type, fieldSelector) + "&limit=500&continue=" + encoded(continuation), null);
     }
 
-    /// Passes on events until the member ends the watch. A watch cannot tell a member that has nothing
-    /// new from one that is frozen or cut off, so it also ends when another request to its member fails.
+    /// Watches from a revision and passes each event to the consumer, until the member ends the
+    /// watch. The watch is also closed when another request to the same member fails, because a
+    /// watch alone cannot distinguish a quiet member from one that is frozen or cut off.
     void watch(ApiResource type, String fieldSelector, long revision, Consumer<JsonNode> events) throws IOException {
         int member = current.get();
         String path = selected(type, fieldSelector) + "&watch=true&allowWatchBookmarks=true&timeoutSeconds="

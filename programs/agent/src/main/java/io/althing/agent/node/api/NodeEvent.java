@@ -5,9 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 
-/// Something that has happened on the node, for `kubectl describe` and `kubectl get events`.
+/// The content of a Kubernetes Event that the node reports. Users see it in `kubectl describe` and
+/// `kubectl get events`.
 ///
-/// @param subject the `involvedObject`
+/// @param subject the `involvedObject` of the Event
 /// @param type `Normal` or `Warning`
 public record NodeEvent(ObjectNode subject, String type, String reason, String message) {
     private static final int MESSAGE_LENGTH_MAX = 1024;
@@ -16,7 +17,10 @@ public record NodeEvent(ObjectNode subject, String type, String reason, String m
         message = message.substring(0, Math.min(message.length(), MESSAGE_LENGTH_MAX));
     }
 
-    /// @param fieldPath such as `spec.containers{web}`; empty for the whole object
+    /// Creates an event of the type `Normal` about an object.
+    ///
+    /// @param fieldPath the affected part, such as `spec.containers{web}`; empty for the whole
+    ///     object
     public static NodeEvent normal(JsonNode object, String fieldPath, String reason, String message) {
         return new NodeEvent(reference(object, fieldPath), "Normal", reason, message);
     }

@@ -12,8 +12,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.function.Consumer;
 
-/// Writes Events in the background, and counts repetitions in the first one. Events are hints: those
-/// that cannot be written are dropped.
+/// Writes Events to the API in the background. A repeated event increases the count of the existing
+/// Event. Events are only hints, so an event is dropped if the queue is full or the write fails.
 public final class NodeEventWriter implements Consumer<NodeEvent>, AutoCloseable {
     private static final int EVENTS_MAX = 1024;
     private static final int NAME_LENGTH_MAX = 200;
@@ -24,7 +24,8 @@ public final class NodeEventWriter implements Consumer<NodeEvent>, AutoCloseable
     private final BlockingQueue<NodeEvent> waiting = new ArrayBlockingQueue<>(EVENTS_MAX);
     private final Thread thread = Thread.ofVirtual().unstarted(this::run);
 
-    /// The objects as they were last written, but with the current count.
+    /// The recently written Events. Their `count` includes the repetitions that have not been
+    /// written yet.
     private final SequencedMap<NodeEvent, ObjectNode> recent = new LinkedHashMap<>();
 
     private long lastNumber;

@@ -1,14 +1,15 @@
 package io.althing.agent.node.api;
 
-/// Logs a failure of work that is repeated when its reason changes, and logs the next success.
-/// For one thread.
+/// Logs the failures of a repeated task without flooding the log. A failure is logged only if its
+/// reason differs from the previous one, and the first success after a failure is logged too. Not
+/// thread-safe.
 public final class RepeatedFailure {
     private static final System.Logger LOG = System.getLogger(RepeatedFailure.class.getName());
 
     private final String work;
     private String lastReason = "";
 
-    /// @param work such as `watch pods`
+    /// @param work the name of the task in the log, such as `watch pods`
     public RepeatedFailure(String work) {
         this.work = work;
     }

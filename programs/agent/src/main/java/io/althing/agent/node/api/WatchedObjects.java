@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// A copy of the objects of one kind, kept current by list and watch. It stays as it is while no
-/// member serves.
+/// A local cache of the objects of one kind, kept current by list and watch. The cache keeps its
+/// last content while no member is available.
 public final class WatchedObjects implements AutoCloseable {
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 3_000;
@@ -28,7 +28,7 @@ public final class WatchedObjects implements AutoCloseable {
     private volatile boolean isListed;
     private volatile boolean isClosed;
 
-    /// From which the watch continues; 0 if a list is needed.
+    /// The revision from which the watch continues; 0 if the objects must be listed first.
     private long revision;
 
     /// @param onChange runs on the thread of the watch after each list and each change
@@ -43,7 +43,7 @@ public final class WatchedObjects implements AutoCloseable {
         thread.start();
     }
 
-    /// Waits for the first list, but not beyond a timeout.
+    /// Waits until the first list has been loaded or the timeout passes.
     public void awaitList(Duration timeout) {
         wakeups.await(() -> isListed, timeout);
     }
@@ -52,7 +52,7 @@ public final class WatchedObjects implements AutoCloseable {
         return isListed;
     }
 
-    /// Returns the objects by their uid. Any thread.
+    /// Returns a snapshot of the objects by their uid. Thread-safe.
     public Map<String, ObjectNode> current() {
         return new HashMap<>(objects);
     }

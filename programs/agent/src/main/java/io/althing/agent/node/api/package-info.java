@@ -1,4 +1,4 @@
-/// The node's client of the Kubernetes API.
+/// The client with which the node agent reads, watches and writes Kubernetes objects.
 @NullMarked
 package io.althing.agent.node.api;
 

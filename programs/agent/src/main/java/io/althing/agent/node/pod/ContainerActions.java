@@ -18,12 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 
-/// Runs the handlers of probes and of lifecycle hooks for one run of a container.
+/// Executes the actions of probes and lifecycle hooks (`exec`, `httpGet`, `tcpSocket` and `sleep`)
+/// for one run of a container.
 record ContainerActions(PodSetup setup, JsonNode container, RunningContainer running) {
     private static final int RESPONSE_BYTES_MAX = 10 << 10;
     private static final int STATUS_LINE_LENGTH = "HTTP/1.1 200".length();
 
-    /// Returns why the action has failed; nothing after a success.
+    /// Executes an action. Returns the reason if it fails, and an empty result if it succeeds.
     Optional<String> run(JsonNode handler, Duration timeout) {
         try {
             if (handler.has("exec")) {
@@ -54,7 +55,8 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
         String host = action.path("host").asText(setup.host().address().getHostAddress());
         int port = action.has("host") ? declared : setup.actualPort(declared);
         var socket = new Socket();
-        // A timeout for each read would let a slow response take any time.
+        // Close the socket at the deadline. A timeout for each read would not limit the total time of a slow
+        // response.
         CompletableFuture<Boolean> done =
                 new CompletableFuture<Boolean>().completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
         var _ = done.thenRun(() -> close(socket));
@@ -81,7 +83,7 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
         try {
             socket.close();
         } catch (IOException _) {
-            // The result is known.
+            // Ignore it: the result of the action is already known.
         }
     }
 
@@ -97,12 +99,13 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
         return port.asInt();
     }
 
-    /// The JDK's clients refuse the header `Host`, and keep connections open.
+    /// Sends an HTTP GET request and returns the status code. The request is written by hand,
+    /// because the JDK's clients reject the header `Host` and keep connections open.
     private static int get(JsonNode action, Socket plain, String authority)
             throws IOException, GeneralSecurityException {
         Socket socket = plain;
         if (action.path("scheme").asText().equals("HTTPS")) {
-            // As in Kubernetes: a certificate rarely names the address of a pod.
+            // As in Kubernetes, the certificate is not verified, because it rarely names the address of a pod.
             SSLContext tls = SSLContext.getInstance("TLS");
             tls.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
             socket = tls.getSocketFactory().createSocket(plain, null, plain.getPort(), true);
@@ -125,7 +128,7 @@ record ContainerActions(PodSetup setup, JsonNode container, RunningContainer run
         try {
             var _ = socket.getInputStream().readNBytes(RESPONSE_BYTES_MAX);
         } catch (IOException _) {
-            // The rest is read only so that the program sees no reset.
+            // Ignore it: the rest of the response is read only so that the program sees no connection reset.
         }
         return Integer.parseInt(start.substring(STATUS_LINE_LENGTH - 3));
     }

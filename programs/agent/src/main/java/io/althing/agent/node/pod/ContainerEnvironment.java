@@ -14,11 +14,14 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The variables of a container: those of the node first, then `envFrom`, then `env`.
+/// Computes the environment variables of a container. The node's own variables come first, then
+/// `envFrom`, then `env`; a later variable overrides an earlier one.
 final class ContainerEnvironment {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\$|\\$\\(([^)]{0,1000})\\)");
 
-    /// More than systems let a process have. References could double a value with each variable.
+    /// The limit for the total length of expanded references. Without it, each variable could
+    /// double the size of the previous one. Operating systems do not accept a larger environment
+    /// anyway.
     private static final int LENGTH_MAX = 2 << 20;
 
     private final Map<String, String> variables = new TreeMap<>();
@@ -120,7 +123,8 @@ final class ContainerEnvironment {
                         reference.path("optional").asBoolean());
     }
 
-    /// Many manifests set `PORT` to their `containerPort`, and work unchanged with the assigned one.
+    /// Sets a variable. If `PORT` is set to a declared `containerPort`, it gets the port that the
+    /// node has assigned instead, so that many manifests work unchanged.
     private void put(String name, String value) {
         variables.put(name, name.equals("PORT") ? variables.getOrDefault("PORT_" + value, value) : value);
     }

@@ -9,12 +9,15 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Attends one run of a container with hooks and probes, until it ends or must be stopped.
+/// Supervises one run of a container. It executes the lifecycle hooks and probes, and stops the
+/// container when a probe fails or the pod stops.
 final class ContainerRun {
-    /// A program gets this time after SIGTERM even if its hook has used the grace period.
+    /// The minimum time between SIGTERM and SIGKILL. It applies even if the `preStop` hook has used
+    /// up the grace period.
     private static final Duration GRACE_MIN = Duration.ofSeconds(2);
 
-    /// Until its first success a probe is repeated sooner, so that a rollout does not wait for periods.
+    /// The short interval at which the first startup or readiness probe is retried, so that a
+    /// rollout need not wait for a full `periodSeconds`.
     private static final Duration FIRST_PERIOD = Duration.ofMillis(250);
 
     private final PodSetup setup;
@@ -24,7 +27,7 @@ final class ContainerRun {
     private final ContainerActions actions;
     private final long startNanos = System.nanoTime();
 
-    /// Why the container must be restarted; empty while it need not.
+    /// The reason why the node stops this run, such as a failed probe; empty if there is none.
     private volatile String failure = "";
 
     private volatile long failureGraceSeconds;
@@ -37,7 +40,7 @@ final class ContainerRun {
         this.actions = new ContainerActions(setup, container, running);
     }
 
-    /// Returns the exit code.
+    /// Blocks until the container has ended, and returns its exit code.
     int attend() {
         var _ = running.exit().thenRun(setup::changed);
         Thread.startVirtualThread(this::start);
@@ -58,7 +61,8 @@ final class ContainerRun {
         return running.exit().join();
     }
 
-    /// Whether the node has stopped it because a probe or a hook has failed.
+    /// Returns whether the node has stopped the container because a probe or a hook failed, or
+    /// because a protection was missing.
     boolean hasFailed() {
         return !failure.isEmpty();
     }
@@ -82,7 +86,8 @@ final class ContainerRun {
         }
     }
 
-    /// A second deletion can shorten the grace period at any time.
+    /// Waits until the condition is true or the grace period is over. It polls, because a second
+    /// deletion can shorten the grace period at any time.
     private void awaitOrEnd(BooleanSupplier condition, long ownEndNanos) {
         boolean isMet = false;
         while (!isMet && timeLeft(ownEndNanos).isPositive()) {
@@ -115,10 +120,12 @@ final class ContainerRun {
         }
     }
 
-    /// Repeats a probe until the run is over. Only that of readiness continues after it has failed.
+    /// Repeats a probe until the run is over. A failed startup or liveness probe stops the
+    /// container; a readiness probe continues after failures.
     ///
-    /// @param endsWithSuccess whether it ends when it has succeeded, and returns true
-    /// @param verdicts gets each result that has reached its threshold
+    /// @param endsWithSuccess whether to return as soon as the probe has succeeded
+    /// @param verdicts receives each result that has reached its success or failure threshold
+    /// @return true if `endsWithSuccess` is set and the probe has succeeded
     private boolean probe(String kind, boolean endsWithSuccess, Consumer<Boolean> verdicts) {
         String lowerKind = kind.toLowerCase(Locale.ROOT);
         JsonNode probe = container.path(lowerKind + "Probe");
@@ -158,7 +165,8 @@ final class ContainerRun {
         return false;
     }
 
-    /// Repeats the first probe for one period, or until it succeeds. All attempts count as one.
+    /// Retries a failed first probe at short intervals, for one period or until it succeeds. All
+    /// these attempts count as one probe.
     private Optional<String> repeatSoon(JsonNode probe, Duration timeout, Duration period, Optional<String> first) {
         long endNanos = System.nanoTime() + period.toNanos();
         Optional<String> problem = first;

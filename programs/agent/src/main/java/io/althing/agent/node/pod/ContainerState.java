@@ -11,8 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/// The `ContainerStatus` of one container. It is also in a file, so that the next agent does not run
-/// again what has finished while the cluster was away. Any thread.
+/// Holds the `ContainerStatus` of one container. The status is also saved in a file, so that a
+/// restarted agent does not rerun a container that finished while the cluster was unreachable.
+/// Thread-safe.
 final class ContainerState {
     private static final System.Logger LOG = System.getLogger(ContainerState.class.getName());
     private static final int KILLED = 137;
@@ -20,11 +21,14 @@ final class ContainerState {
     private final Path file;
     private final Runnable onChange;
 
-    /// Replaced with the lock of this object, and never changed.
+    /// The current status. It is never modified: each change replaces it with a copy, under the
+    /// lock of this object.
     private volatile ObjectNode status;
 
-    /// @param reported the status in the API, or a missing node
-    /// @param firstReason why a new container waits
+    /// Restores the status from the file, or else from the API.
+    ///
+    /// @param reported the container's status in the API, or a missing node
+    /// @param firstReason the `waiting` reason of a container that has not started yet
     ContainerState(JsonNode container, JsonNode reported, String firstReason, Path file, Runnable onChange) {
         this.file = file;
         this.onChange = onChange;
@@ -73,7 +77,7 @@ final class ContainerState {
         return status.path(flag).asBoolean();
     }
 
-    /// Whether it runs, or has run.
+    /// Returns whether the container is running or has run before.
     boolean hasRun() {
         return !status.at("/state/waiting").isObject() || hasEarlierRun();
     }
@@ -110,6 +114,8 @@ final class ContainerState {
         });
     }
 
+    /// Records that a run has ended.
+    ///
     /// @param isReady true for an init container that has succeeded
     void terminated(int run, int exitCode, String reason, String message, boolean isReady) {
         change(next -> {
@@ -119,7 +125,8 @@ final class ContainerState {
         });
     }
 
-    /// A container that waits for a restart, which will not come, shows its last run again.
+    /// Cancels a pending restart: the status changes from `waiting` back to the result of the last
+    /// run.
     void giveUp() {
         change(next -> {
             if (next.at("/state/waiting").isObject() && hasEarlierRun()) {

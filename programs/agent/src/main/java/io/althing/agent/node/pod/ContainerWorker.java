@@ -17,11 +17,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/// Runs one container of a pod, and restarts it as its policy says.
+/// Runs one container of a pod, and restarts it according to the restart policy, with exponential
+/// back-off.
 final class ContainerWorker {
     private static final Duration BACK_OFF_MAX = Duration.ofMinutes(5);
 
-    /// After a run of this length, the next restart is immediate again.
+    /// A run that lasts longer than this resets the back-off, so the next restart is immediate.
     private static final Duration STABLE_RUN = Duration.ofMinutes(10);
 
     private static final int START_ERROR_CODE = 128;
@@ -68,17 +69,19 @@ final class ContainerWorker {
         return state;
     }
 
-    /// Whether it is an init container that runs beside the others.
+    /// Returns whether this is a sidecar, which is an init container that keeps running beside the
+    /// main containers.
     boolean isSidecar() {
         return isInit && container.path("restartPolicy").asText().equals("Always");
     }
 
-    /// Whether it runs while the pod serves.
+    /// Returns whether this is a main container or a sidecar, and not an init container that runs
+    /// to completion.
     boolean isLasting() {
         return !isInit || isSidecar();
     }
 
-    /// Whether the containers after this init container may start.
+    /// Returns whether the containers after this init container may start.
     boolean isInitialized() {
         return isSidecar() ? state.is("started") : state.hasSucceeded();
     }
@@ -97,7 +100,8 @@ final class ContainerWorker {
 
     void start() {
         isActive = true;
-        // Starting and finding processes would keep the carriers of virtual threads from the proxy.
+        // Use a platform thread. Starting and finding processes would block carrier threads, which the proxy's
+        // virtual threads need.
         Thread.ofPlatform().name("container").daemon().start(() -> {
             try {
                 run();
@@ -145,7 +149,8 @@ final class ContainerWorker {
                 && (!state.hasSucceeded() || wasUnhealthy || (policy.equals("Always") && isLasting()));
     }
 
-    /// Returns false, after a pause, if the container could not be created.
+    /// Runs the container once, and blocks until it ends. Returns false, after a pause, if the
+    /// container could not be created and the attempt does not count as a run.
     private boolean runOnce() {
         int number = state.nextRun();
         log.begin(number);
@@ -200,7 +205,9 @@ final class ContainerWorker {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    /// @throws IOException if there is no such run; the message is for the client
+    /// Returns a reader for the log of the current or the previous run.
+    ///
+    /// @throws IOException if there is no such run; the message is sent to the client
     ContainerLogReader log(LogRequest request) throws IOException {
         JsonNode status = state.status();
         JsonNode waiting = status.at("/state/waiting");

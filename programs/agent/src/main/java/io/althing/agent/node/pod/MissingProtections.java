@@ -17,8 +17,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Finds the protections that a pod asks for and that a node of plain processes cannot provide. The
-/// node does not run such a pod, unless its operator has chosen to ignore the protection.
+/// Finds the protections that a pod requests but that plain processes cannot provide, such as
+/// resource limits or a seccomp profile. The node does not run such a pod, unless the operator
+/// lists the protection in `--ignore-protections`.
 public final class MissingProtections {
     /// The names that `--ignore-protections` accepts.
     public static final List<String> NAMES = List.of(
@@ -36,12 +37,12 @@ public final class MissingProtections {
             "sizeLimit",
             "sysctls");
 
-    /// For each protection, the first place that asks for it.
+    /// Maps each missing protection to the first field or NetworkPolicy that requests it.
     private final Map<String, String> places = new TreeMap<>();
 
     private MissingProtections() {}
 
-    /// Returns why the pod must not run; nothing if it may run.
+    /// Returns the reason why the pod must not run, or an empty result if it may run.
     static Optional<String> refusal(ObjectNode pod, Collection<ObjectNode> networkPolicies, Set<String> ignored) {
         var missing = new MissingProtections();
         missing.checkPod(ObjectField.root(pod, null));
@@ -83,7 +84,8 @@ public final class MissingProtections {
         for (ObjectField volume : spec.get("volumes").items()) {
             addIf(volume.get("emptyDir"), "sizeLimit", _ -> true);
             addIf(volume.get("emptyDir"), "medium", _ -> true);
-            // The other volumes are the pod's own copies, through which nothing else can be changed.
+            // Only these volumes need readOnly enforced. All others are private copies, so writing to them affects
+            // nothing outside the pod.
             if (volume.node().has("hostPath") || volume.node().has("emptyDir")) {
                 sharedVolumes.add(volume.get("name").text());
             }
@@ -123,7 +125,8 @@ public final class MissingProtections {
                         .anyMatch(each -> !each.getKey().contains("/")));
     }
 
-    /// Policies add up, so one rule that allows everything lifts all restrictions in its direction.
+    /// Reports a missing protection if NetworkPolicies restrict the pod. Policies are additive, so
+    /// one rule that allows everything lifts all restrictions in its direction.
     private void checkNetwork(ObjectNode pod, Collection<ObjectNode> policies) {
         for (String direction : List.of("Ingress", "Egress")) {
             List<ObjectNode> selecting = policies.stream()

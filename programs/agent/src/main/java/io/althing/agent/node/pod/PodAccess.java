@@ -12,13 +12,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Decides who can enter the directory of a pod, which contains its Secrets. Normally only the agent
-/// can. If a root agent runs the pod as other users, one group of these users can too. The agent
-/// stays the owner, so that a pod cannot redirect what the agent writes there.
+/// Sets the permissions of a pod's directory, which contains the pod's Secrets. Normally only the
+/// agent can enter it. If a root agent runs the pod as other users, the common group of these users
+/// can enter it too. The agent stays the owner, so that a pod cannot redirect the agent's writes
+/// with links.
 final class PodAccess {
     private PodAccess() {}
 
-    /// Creates the directory, and returns the group that can enter it; null for none.
+    /// Creates the directory and sets its permissions. Returns the gid of the group that can enter
+    /// it, or null if only the agent can.
     static @Nullable Integer prepare(Path directory, JsonNode spec) throws IOException {
         Files.createDirectories(directory);
         Integer group = PodFiles.ownerOf(directory) == 0 ? commonGroup(spec) : null;

@@ -14,15 +14,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// What a node provides for its pods.
+/// The settings and services that a node provides to its pods.
 ///
-/// @param runsCommands false if pods must wait, and may change nothing on the machine
+/// @param runsCommands whether pods may run; if false, they wait and change nothing on the machine
 /// @param allocatable the node's amounts of `cpu` and `memory`
-/// @param services all Services of the cluster
-/// @param networkPolicies all NetworkPolicies of the cluster
+/// @param services supplies all Services of the cluster
+/// @param networkPolicies supplies all NetworkPolicies of the cluster
 /// @param ignoredProtections names from [MissingProtections#NAMES]
-/// @param backOff before the second restart of a container; it doubles with each further one
-/// @param refreshInterval between two reads of the ConfigMaps and Secrets of a pod
+/// @param backOff the delay before the second restart of a container; it doubles with each further
+///     restart
+/// @param refreshInterval the time between two reads of the ConfigMaps and Secrets of a pod
 public record PodHost(
         boolean runsCommands,
         InetAddress address,
@@ -42,7 +43,8 @@ public record PodHost(
         Optional<ObjectNode> find(ApiResource type, String namespace, String name) throws IOException;
     }
 
-    /// Waits until Services no longer send clients to ports of this node, but not beyond a timeout.
+    /// Waits until Services no longer send clients to the given ports of this node, or until the
+    /// timeout passes.
     public interface Draining {
         void await(Collection<Integer> ports, Duration timeout);
     }

@@ -23,14 +23,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Resolves what the variables and volumes of a pod refer to. Any thread.
+/// Resolves the references in the variables and volumes of a pod: ConfigMaps, Secrets and the
+/// downward API. Thread-safe.
 final class PodReferences {
     private static final Pattern SUBSCRIPT = Pattern.compile("metadata\\.(labels|annotations)(?:\\['(.*)'])?");
 
     private final PodHost host;
     private final Supplier<ObjectNode> pod;
 
-    /// What was last read, so that containers restart while the cluster is away.
+    /// The last version read of each ConfigMap and Secret. It lets containers restart while the
+    /// cluster is unreachable.
     private final Map<ObjectKey, Optional<ObjectNode>> known = new ConcurrentHashMap<>();
 
     PodReferences(PodHost host, Supplier<ObjectNode> pod) {
@@ -38,7 +40,8 @@ final class PodReferences {
         this.pod = pod;
     }
 
-    /// Returns the entries of a ConfigMap or a Secret; none if it is absent and optional.
+    /// Returns the entries of a ConfigMap or a Secret. Returns an empty map if the object is
+    /// optional and does not exist.
     Map<String, byte[]> entries(ApiResource type, String name, boolean isOptional) throws ContainerException {
         Optional<ObjectNode> object = read(type, name);
         if (object.isEmpty() && !isOptional) {
@@ -73,9 +76,10 @@ final class PodReferences {
         }
     }
 
-    /// Returns the value of the `fieldRef` or the `resourceFieldRef` of a source.
+    /// Returns the downward API value that the `fieldRef` or the `resourceFieldRef` of a source
+    /// selects.
     ///
-    /// @param container the name for a reference that has none
+    /// @param container the container to use if the reference has no `containerName`
     String downward(JsonNode source, String container) throws ContainerException {
         if (source.has("fieldRef")) {
             return field(source.at("/fieldRef/fieldPath").asText());
@@ -105,7 +109,8 @@ final class PodReferences {
         };
     }
 
-    /// An absent limit is what the node has.
+    /// Returns the value of a `resourceFieldRef`. If the container sets no limit, the node's
+    /// allocatable amount is used.
     private String resource(JsonNode reference, String ownContainer) {
         String name = reference.path("containerName").asText(ownContainer);
         String resource = reference.path("resource").asText();

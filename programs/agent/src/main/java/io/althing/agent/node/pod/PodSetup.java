@@ -15,7 +15,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What the threads of one pod share.
+/// The state that the threads of one pod share: the pod object, its volumes, its assigned ports,
+/// and the signal for changes.
 final class PodSetup {
     private final PodHost host;
     private final Path directory;
@@ -55,7 +56,7 @@ final class PodSetup {
         return wakeups;
     }
 
-    /// Returns the object as the API has last sent it.
+    /// Returns the latest version of the pod that the API has sent.
     ObjectNode pod() {
         return pod;
     }
@@ -87,12 +88,14 @@ final class PodSetup {
         return changes.get();
     }
 
-    /// Returns why the pod must not run, as of the last [#checkProtections].
+    /// Returns the reason why the pod must not run, as found by the last [#checkProtections]; empty
+    /// if it may run.
     Optional<String> refusal() {
         return refusal;
     }
 
-    /// A NetworkPolicy can begin or cease to select a pod at any time.
+    /// Checks again whether the pod needs a protection that the node cannot provide. The result can
+    /// change at any time, because a NetworkPolicy can start or stop selecting the pod.
     synchronized void checkProtections() {
         Optional<String> current =
                 MissingProtections.refusal(pod, host.networkPolicies().get(), host.ignoredProtections());

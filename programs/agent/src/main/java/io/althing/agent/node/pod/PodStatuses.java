@@ -12,12 +12,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Derives the `status` of a pod from those of its containers. Conditions of others are kept.
+/// Computes the `status` of a pod from the statuses of its containers. Conditions that other
+/// controllers have set are kept.
 final class PodStatuses {
     static final String DEADLINE_MESSAGE = "Pod was active on the node longer than the specified deadline";
 
-    /// @param isFinished whether nothing of the pod will run again
-    /// @param isLate whether it was stopped for its `activeDeadlineSeconds`
+    /// How far a pod has come in its life cycle.
+    ///
+    /// @param isFinished whether no container of the pod will run again
+    /// @param isLate whether the pod was stopped because it exceeded `activeDeadlineSeconds`
     record Progress(
             long startMillis,
             boolean isPrepared,
@@ -120,7 +123,8 @@ final class PodStatuses {
                 .findFirst();
     }
 
-    /// @param reason counts only if it is false, like the message
+    /// Sets a condition of the pod and returns it. The reason and the message are stored only if
+    /// the condition is false.
     private ObjectNode condition(String type, boolean isTrue, String reason, String message) {
         ObjectNode condition = find(type)
                 .orElseGet(

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The volumes of a pod, as directories. One thread prepares them.
+/// Provides the volumes of a pod as directories. Only one thread at a time may prepare volumes.
 final class PodVolumes {
     private static final int DEFAULT_MODE = 0644;
 
@@ -30,16 +30,17 @@ final class PodVolumes {
         this.references = references;
     }
 
-    /// Opens the volumes to the other users that run the pod. Call it before [#prepare].
+    /// Gives a group access to the volumes, for a pod that runs as other users than the agent. Call
+    /// it before [#prepare].
     ///
-    /// @param isFsGroup whether the group may read each file, whatever its mode is
+    /// @param isFsGroup whether the group may read every file, regardless of the file's mode
     void shareWith(int sharedGroup, boolean isFsGroup) throws IOException {
         PodFiles.setMode(Files.createDirectories(directory), "rwx--x--x");
         group = sharedGroup;
         addedMode = isFsGroup ? 0440 : 0;
     }
 
-    /// Any thread.
+    /// Returns the path of a prepared volume. Thread-safe.
     Path pathOf(String volume) throws IOException {
         Path path = paths.get(volume);
         if (path == null) {
@@ -48,7 +49,7 @@ final class PodVolumes {
         return path;
     }
 
-    /// Creates a volume, or brings its files up to date. After a failure they stay as they are.
+    /// Creates a volume, or updates its files. If this fails, the previous files stay in place.
     void prepare(JsonNode volume) throws IOException, ContainerException {
         String name = volume.path("name").asText();
         if (volume.has("hostPath")) {

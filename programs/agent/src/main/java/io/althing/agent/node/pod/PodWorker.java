@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/// Runs one pod from its volumes to the end of its last process. It needs no member for that, except
-/// to read a ConfigMap or a Secret for the first time. Any thread.
+/// Runs one pod: prepares its volumes and ports, runs the init containers and then the main
+/// containers, and stops them. It needs a member only to read a ConfigMap or a Secret for the first
+/// time. Thread-safe.
 public final class PodWorker {
     private static final Duration DRAIN_MAX = Duration.ofSeconds(3);
 
@@ -36,7 +37,8 @@ public final class PodWorker {
     private volatile boolean isLate;
     private volatile boolean hasEnded;
 
-    /// @param directory for this pod alone; it may have the files of an earlier agent
+    /// @param directory the pod's own directory; it may contain files from an earlier run of the
+    ///     agent
     public PodWorker(PodHost host, ObjectNode pod, Path directory) {
         this.setup = new PodSetup(host, pod, directory);
         this.inits = workers(pod.at("/spec/initContainers"), true);
@@ -70,7 +72,8 @@ public final class PodWorker {
         });
     }
 
-    /// Takes a newer version of the object.
+    /// Accepts a newer version of the pod, and stops the pod if it is being deleted or has
+    /// finished.
     public void update(ObjectNode pod) {
         setup.update(pod);
         if (Metadata.isDeleting(pod) || isFinished(pod)) {
@@ -86,7 +89,7 @@ public final class PodWorker {
         return setup.pod().at("/spec/terminationGracePeriodSeconds").asLong(30);
     }
 
-    /// Stops the pod for good. A later call can shorten the grace period.
+    /// Stops the pod permanently. A later call can shorten the grace period.
     public synchronized void stop(long graceSeconds) {
         long nanos = System.nanoTime()
                 + Duration.ofSeconds(Math.clamp(graceSeconds, 0, Integer.MAX_VALUE))
@@ -96,7 +99,8 @@ public final class PodWorker {
         setup.changed();
     }
 
-    /// Stops the processes because the agent stops. The next agent continues the pod.
+    /// Stops the processes because the agent is stopping. The pod is not reported as finished, so
+    /// the next agent starts it again.
     public synchronized void suspend(long graceSecondsMax) {
         isSuspended = !isStopping && !hasEnded;
         stop(Math.min(graceSecondsMax, graceSeconds()));
@@ -106,7 +110,7 @@ public final class PodWorker {
         return Duration.ofNanos(killNanos - System.nanoTime());
     }
 
-    /// Whether no process runs, and none will start.
+    /// Returns whether all processes of the pod have ended and none will start again.
     public boolean hasEnded() {
         return hasEnded;
     }
@@ -143,9 +147,10 @@ public final class PodWorker {
         }
     }
 
-    /// Keeps the volumes current until a condition holds, or the pod must stop.
+    /// Waits until the condition is true or the pod must stop. In the meantime, periodically
+    /// refreshes the volumes and checks the protections.
     private void attend(BooleanSupplier condition) {
-        // On another thread, as a member that does not respond must not delay a stop.
+        // Refresh on another thread, so that an unresponsive member cannot delay a stop.
         Thread refresh = Thread.ofVirtual().unstarted(() -> {});
         while (!pause(condition)) {
             setup.checkProtections();
@@ -225,7 +230,8 @@ public final class PodWorker {
         }
     }
 
-    /// Sidecars stop last, in reverse order, as the others may need them.
+    /// Drains the connections and stops all containers. Sidecars stop last, in reverse order,
+    /// because the other containers may need them.
     private void stopContainers() {
         if (containers.stream().anyMatch(ContainerWorker::isActive)) {
             Duration half = graceLeft().dividedBy(2);
@@ -240,7 +246,8 @@ public final class PodWorker {
         }
     }
 
-    /// Returns the `status` of a version of the pod, with what this node knows.
+    /// Returns the `status` of the given pod object, updated with the current state of its
+    /// containers on this node.
     public JsonNode status(ObjectNode pod) {
         if (wasFinished || isFinished(pod)) {
             return pod.path("status");
@@ -251,7 +258,9 @@ public final class PodWorker {
                 .status(setup.host().address().getHostAddress(), setup.ports());
     }
 
-    /// @throws IOException if there is no such log; the message is for the client
+    /// Returns a reader for the log of a container.
+    ///
+    /// @throws IOException if there is no such log; the message is sent to the client
     public ContainerLogReader log(LogRequest request) throws IOException {
         return Stream.concat(inits.stream(), containers.stream())
                 .filter(each -> each.name().equals(request.container()))

@@ -13,26 +13,28 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Assigns the ports of a node to its pods. It goes round the range, so that a client with an old
-/// endpoint finds a closed port, and not another pod.
+/// Assigns ports of the node to its pods. It cycles through the range, so a released port is reused
+/// as late as possible. A client with an outdated endpoint then finds a closed port, and not
+/// another pod. Thread-safe.
 public final class PortPool {
     private final int first;
     private final int count;
 
-    /// Guarded by this, like the position.
+    /// The ports that are in use by pods. Guarded by this, like `position`.
     private final Set<Integer> assigned = new HashSet<>();
 
     private int position;
 
-    /// @param last is included
+    /// Creates a pool of the ports from `first` to `last`, both inclusive.
     public PortPool(int first, int last) {
         this.first = first;
         this.count = last - first + 1;
         this.position = ThreadLocalRandom.current().nextInt(count);
     }
 
-    /// Returns a port for each TCP `containerPort`: its `hostPort`, the port that the pod had under an
-    /// earlier agent, or a new one.
+    /// Assigns a port of the node to each TCP `containerPort`, and returns this mapping. It uses
+    /// the `hostPort` if there is one, else the port that the pod had before the agent restarted,
+    /// else a new port.
     ///
     /// @throws IOException if the range has too few free ports
     synchronized Map<Integer, Integer> assign(JsonNode pod) throws IOException {

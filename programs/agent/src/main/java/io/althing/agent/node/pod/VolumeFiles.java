@@ -14,17 +14,22 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Replaces all files of a volume in one step, in the layout of a kubelet, which programs watch: each
-/// name is a link into `..data`, which is a link to the current version.
+/// Replaces all files of a volume atomically. It uses the kubelet's layout, because programs watch
+/// that layout for changes: each name is a link into `..data`, and `..data` is a link to the
+/// directory of the current version.
 final class VolumeFiles {
     private static final String DATA = "..data";
 
-    /// @param mode the bits of the permissions
+    /// The content of one file.
+    ///
+    /// @param mode the POSIX permission bits, such as `0644`
     record Content(ByteBuffer bytes, int mode) {}
 
     private VolumeFiles() {}
 
-    /// @param files by their relative paths
+    /// Replaces the content of a volume.
+    ///
+    /// @param files the new files by their paths relative to the volume
     static void replace(Path volume, Map<String, Content> files) throws IOException {
         Path version = Files.createTempDirectory(volume, "..");
         Set<Path> names = new TreeSet<>();
@@ -36,7 +41,8 @@ final class VolumeFiles {
                 Files.setPosixFilePermissions(file, permissions(each.getValue().mode()));
                 names.add(version.relativize(file).getName(0));
             }
-            // The pod may run as another user. Its own directory keeps strangers out.
+            // The pod may run as another user, so make the directories readable by all. The pod's directory above
+            // them keeps other users out.
             try (Stream<Path> tree = Files.walk(version)) {
                 for (Path each : tree.filter(Files::isDirectory).toList()) {
                     PodFiles.setMode(each, "rwxr-xr-x");

@@ -15,8 +15,8 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Copies the bytes between clients and backends. A connection stays when its backend leaves the
-/// Service, until one side closes it.
+/// Connects clients to backends, and copies the bytes in both directions. A connection stays open
+/// until one side closes it, even if its backend is removed from the Service.
 final class ProxiedConnections {
     @Limit(of = "connections through the Services of one node", beyond = "the connection is closed")
     private static final int CONNECTIONS_MAX = 4_096;
@@ -25,7 +25,8 @@ final class ProxiedConnections {
     private static final int ATTEMPTS_MAX = 16;
     private static final int BUFFER_BYTES = 4 << 10;
 
-    /// For so long a backend that has not accepted a connection is tried last.
+    /// For this long after a failed connection attempt, a backend is tried only after all other
+    /// backends.
     private static final Duration SUSPICION = Duration.ofSeconds(5);
 
     private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
@@ -38,7 +39,10 @@ final class ProxiedConnections {
         this.wakeups = wakeups;
     }
 
-    /// @param backends in the order in which they are tried
+    /// Serves a client connection in the background, or resets it if there are too many
+    /// connections.
+    ///
+    /// @param backends the backends, in the order in which they are tried
     void serve(Socket client, List<InetSocketAddress> backends) {
         if (!permits.tryAcquire()) {
             reset(client);
@@ -72,7 +76,7 @@ final class ProxiedConnections {
                 close(client);
                 return;
             } catch (IOException _) {
-                // No byte was sent, so another backend can have the connection.
+                // Nothing was sent yet, so it is safe to try the next backend.
                 failedNanos.put(address, System.nanoTime());
             } catch (InterruptedException _) {
                 break;
@@ -91,7 +95,8 @@ final class ProxiedConnections {
                 try {
                     to.getOutputStream().write(buffer, 0, count);
                 } catch (IOException _) {
-                    // What that side has sent before it closed, such as a refusal, is still copied.
+                    // Do not reset: what that side sent before it closed, such as an error response, must still be
+                    // copied.
                     return;
                 }
             }
@@ -101,12 +106,13 @@ final class ProxiedConnections {
         }
     }
 
-    /// Shows the other side a failure, where a plain close would look like a complete response.
+    /// Closes a socket with a TCP reset, so that the peer sees a failure. A normal close would look
+    /// like a complete response.
     private static void reset(Socket socket) {
         try {
             socket.setSoLinger(true, 0);
         } catch (IOException _) {
-            // It is closed.
+            // The socket is already closed.
         }
         close(socket);
     }
@@ -119,7 +125,7 @@ final class ProxiedConnections {
         }
     }
 
-    /// Tries a backend last for some time, and a little longer.
+    /// Tries a backend only after all other backends, for the given time plus [#SUSPICION].
     void avoid(InetSocketAddress backend, Duration time) {
         failedNanos.put(backend, System.nanoTime() + time.toNanos());
     }

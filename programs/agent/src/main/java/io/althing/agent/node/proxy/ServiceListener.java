@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 
-/// Accepts the connections at one address of a Service, and chooses their backends in turn.
+/// Accepts the connections at one address of a Service, and distributes them to the backends, by
+/// round robin or by session affinity.
 final class ServiceListener implements AutoCloseable {
     private static final int BACKLOG = 1024;
     private static final Duration FAILURE_PAUSE = Duration.ofMillis(100);
@@ -45,7 +46,7 @@ final class ServiceListener implements AutoCloseable {
                         client.close();
                     }
                 } catch (IOException _) {
-                    // The socket is closed, or the process has too many files.
+                    // The socket is closed, or the process has run out of file descriptors.
                     LockSupport.parkNanos(FAILURE_PAUSE.toNanos());
                 }
             }
@@ -60,8 +61,9 @@ final class ServiceListener implements AutoCloseable {
         route = current;
     }
 
-    /// With affinity, a client's order depends only on its address, so it is the same at each node, and
-    /// its first backend stays while that is ready.
+    /// Returns the backends in the order in which to try them for a client. With session affinity,
+    /// the order depends only on the client's address. So all nodes choose the same backend for a
+    /// client, as long as that backend is ready.
     private List<InetSocketAddress> backendsFor(InetAddress client) {
         ServiceRoute current = route;
         List<InetSocketAddress> backends = new ArrayList<>(current.backends());

@@ -15,7 +15,8 @@ import java.util.function.Predicate;
 
 /// Listens on the cluster address and the node ports of each Service, as kube-proxy does.
 public final class ServiceProxy implements AutoCloseable {
-    /// The other nodes learn of a change at about the same time as this one.
+    /// The extra wait during a drain, so that the proxies of the other nodes can also learn that an
+    /// endpoint was removed.
     private static final Duration OTHER_NODES = Duration.ofMillis(500);
 
     private static final int PRIVILEGED_PORTS = 1024;
@@ -33,7 +34,8 @@ public final class ServiceProxy implements AutoCloseable {
         this.events = events;
     }
 
-    /// Opens and closes ports, and changes their backends. For one thread.
+    /// Opens and closes listeners and updates their backends, so that they match the given Services
+    /// and EndpointSlices. Only one thread may call it.
     ///
     /// @return whether all ports are open; if not, call it again later
     public boolean update(Collection<ObjectNode> services, Collection<ObjectNode> slices) {
@@ -73,13 +75,14 @@ public final class ServiceProxy implements AutoCloseable {
         }
     }
 
-    /// Waits until no Service sends clients to some ports of this node, and their connections have ended.
+    /// Waits until no Service sends clients to the given ports of this node and the connections to
+    /// these ports have ended, or until the timeout passes.
     public void drain(Collection<Integer> ports, Duration timeout) {
         long startNanos = System.nanoTime();
         Predicate<InetSocketAddress> isDrained =
                 each -> each.getAddress().equals(nodeAddress) && ports.contains(each.getPort());
         if (!ports.isEmpty() && !listeners.isEmpty()) {
-            // Without a leader, the endpoints do not change in time.
+            // Avoid the ports at once, because the endpoints are not updated while the cluster has no leader.
             ports.forEach(port -> connections.avoid(new InetSocketAddress(nodeAddress, port), timeout));
             wakeups.await(
                     () -> listeners.values().stream()

@@ -20,9 +20,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Where the connections to one port of a Service go.
+/// The route for one listening address of a Service: the backends that receive its connections, and
+/// the clients that may connect.
 record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predicate<InetSocketAddress> allowsClient) {
-    /// Returns the routes of a node by the addresses that it must listen on.
+    /// Computes all routes of a node, keyed by the address that the node must listen on.
     static Map<InetSocketAddress, ServiceRoute> all(
             Collection<ObjectNode> services, Collection<ObjectNode> slices, String node, InetAddress nodeAddress) {
         Map<String, List<ObjectNode>> slicesByService = slices.stream()
@@ -60,8 +61,9 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predic
         return routes;
     }
 
-    /// Users can write EndpointSlices. One must not open this machine's loopback ports to the network,
-    /// nor lead back to the proxy.
+    /// Returns whether the proxy may connect to an endpoint. Users can write EndpointSlices, so an
+    /// endpoint must not expose this machine's loopback ports to the network, and must not lead
+    /// back to the proxy.
     private static boolean isSafe(ServiceEndpoint endpoint, InetAddress nodeAddress) {
         InetAddress address = endpoint.address();
         return endpoint.port() > 0
@@ -72,7 +74,8 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predic
                 && !(address.equals(nodeAddress) && ServiceRanges.hasNodePort(endpoint.port()));
     }
 
-    /// Pods that stop get connections only if no other pod is ready.
+    /// Creates a route to the ready endpoints that the traffic policy allows. Terminating pods that
+    /// still serve are used only if no endpoint is ready.
     private static ServiceRoute of(
             ObjectNode service,
             List<ServiceEndpoint> all,
@@ -93,7 +96,8 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predic
                 allowsClient);
     }
 
-    /// The node ports stand in for a load balancer, so they apply its ranges. An invalid range allows no client.
+    /// Returns the client filter for `loadBalancerSourceRanges`. Node ports apply it, because they
+    /// take the place of a load balancer. An invalid range matches no client.
     private static Predicate<InetSocketAddress> sourceRanges(ObjectNode service) {
         List<String> ranges = ObjectJson.texts(service.at("/spec/loadBalancerSourceRanges"));
         String annotation = Metadata.annotation(service, "service.beta.kubernetes.io/load-balancer-source-ranges");

@@ -1,21 +1,24 @@
 package io.althing.agent.node.runtime;
 
-/// Says why a container cannot start, for its status and for an event.
+/// Thrown when a container cannot start. The reason and the message appear in the container's
+/// status, and the message also in an Event.
 public final class ContainerException extends Exception {
-    /// The reason for which the attempt counts as a run that has failed.
+    /// The reason for a program that could not be started. Unlike with other reasons, the attempt
+    /// counts as a failed run of the container.
     public static final String START_ERROR = "StartError";
 
     private static final long serialVersionUID = 1L;
 
     private final String reason;
 
-    /// @param reason as `kubectl get pods` shows it, such as `CreateContainerError`
+    /// @param reason the short reason that `kubectl get pods` shows, such as `CreateContainerError`
     public ContainerException(String reason, String message) {
         super(message);
         this.reason = reason;
     }
 
-    /// Returns the failure for something that the pod refers to.
+    /// Creates an exception with the reason `CreateContainerConfigError`, for example for a missing
+    /// ConfigMap.
     public static ContainerException ofConfiguration(String message) {
         return new ContainerException("CreateContainerConfigError", message);
     }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param options for `setpriv`; empty if the processes run as the agent does
 /// @param owner the uid that must own the container's directory; null for the agent
 record ContainerLauncher(List<String> options, @Nullable Integer owner) {
+    /// Creates a launcher for the wanted privileges.
+    ///
     /// @param agentUser the uid of the agent
     /// @throws ContainerException if this agent cannot provide the privileges
     static ContainerLauncher of(Privileges wanted, int agentUser) throws ContainerException, IOException {
@@ -54,14 +56,16 @@ record ContainerLauncher(List<String> options, @Nullable Integer owner) {
         if (!wanted.dropped().isEmpty() && agentUser == 0) {
             options.add("--bounding-set=" + boundingSet(wanted));
         }
-        // Only root can shrink the bounding set. Without it, a setuid program would regain the capabilities.
+        // Only root can shrink the bounding set. For other agents, --no-new-privs keeps a setuid program from
+        // regaining the dropped capabilities.
         if (wanted.mustNotEscalate() || (!wanted.dropped().isEmpty() && agentUser != 0)) {
             options.add("--no-new-privs");
         }
         return new ContainerLauncher(options, user == agentUser ? null : user);
     }
 
-    /// As in Kubernetes, `ALL` is dropped first, and single capabilities are dropped last.
+    /// Returns the value for `--bounding-set`. As in Kubernetes, `ALL` is dropped first, then the
+    /// added capabilities are restored, and individually named capabilities are dropped last.
     private static String boundingSet(Privileges wanted) {
         List<String> dropped =
                 wanted.dropped().stream().map(ContainerLauncher::capability).toList();
@@ -102,8 +106,9 @@ record ContainerLauncher(List<String> options, @Nullable Integer owner) {
         } else if (command.getFirst().contains("=")) {
             throw new IOException("a container with a securityContext cannot run a program whose path contains =");
         }
-        // A variable such as LD_PRELOAD must not reach setpriv, which is still privileged, and every
-        // user can read arguments. So the variables travel under other names, and env restores them.
+        // A variable such as LD_PRELOAD must not reach setpriv, which is still privileged. Arguments are no
+        // alternative, because every user can read them. So pass the variables under other names, and let env
+        // restore them.
         var assignments = new StringBuilder("-i --");
         environment.forEach((name, value) -> {
             String carrier = "V" + builder.environment().size();
@@ -127,8 +132,9 @@ record ContainerLauncher(List<String> options, @Nullable Integer owner) {
         return builder;
     }
 
-    /// Hands the container's directory to its user, and creates the missing `subPath` directories as
-    /// that user. This also tests the launch, so that a failure appears in the status of the pod.
+    /// Makes the container's user the owner of the container's directory, and creates the missing
+    /// `subPath` directories as that user. This also tests that the privileges can be applied, so
+    /// that a failure appears in the status of the pod.
     void prepare(ContainerSpec spec) throws IOException, ContainerException {
         List<Path> missing =
                 spec.mounts().values().stream().filter(Files::notExists).toList();

@@ -17,8 +17,9 @@ import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
-/// What a container has printed in its last two runs. A run has the files `RUN-PART.log`, of which
-/// the last two are kept. Each line there is `TIME F TEXT`, with `P` for a text without a line end.
+/// Stores the output of the last two runs of a container. The output of a run is split into files
+/// named `RUN-PART.log`, and only the last two parts are kept. Each line has the form `TIME F
+/// TEXT`, with `P` instead of `F` if the text did not end with a newline.
 public final class ContainerLog {
     @Limit(of = "log of one run of a container", unit = Limit.Unit.BYTES, beyond = "its older half is deleted")
     public static final int BYTES_MAX = 10 << 20;
@@ -33,7 +34,7 @@ public final class ContainerLog {
     private final Path directory;
     private final int partBytesMax;
 
-    /// The run that is being written, or -1.
+    /// The number of the run that is being written, or -1 if there is none.
     private volatile int openRun = -1;
 
     public ContainerLog(Path directory, int bytesMax) {
@@ -41,7 +42,8 @@ public final class ContainerLog {
         this.partBytesMax = bytesMax / 2;
     }
 
-    /// Announces a run before it starts, so that readers who follow it wait for its lines.
+    /// Marks a run as open before it starts, so that readers that follow the log wait for its
+    /// output.
     public void begin(int run) {
         openRun = run;
     }
@@ -50,7 +52,9 @@ public final class ContainerLog {
         openRun = -1;
     }
 
-    /// Stores the output of a run until its end. Without space on the disk, the container still runs.
+    /// Copies the output of a run to the log files, and blocks until the output ends. If writing
+    /// fails, for example on a full disk, the rest is discarded so that the container keeps
+    /// running.
     public void write(int run, InputStream output) {
         try (var in = new BufferedInputStream(output)) {
             try {
@@ -70,7 +74,8 @@ public final class ContainerLog {
         }
     }
 
-    /// Returns whether more output may follow.
+    /// Copies output into one file until the file is full or the output ends. Returns whether more
+    /// output may follow.
     private boolean writePart(InputStream in, Path file) throws IOException {
         try (OutputStream out = Files.newOutputStream(file)) {
             var text = new ByteArrayOutputStream();

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Sends one run of a [ContainerLog] to one client.
+/// Sends the log of one run of a container to one client, with the filters of its [LogRequest].
 public final class ContainerLogReader {
     private static final long POLL_MILLIS = 100;
     private static final int TEXT_START = ContainerLog.TIME_LENGTH + 3;
@@ -42,7 +42,7 @@ public final class ContainerLogReader {
         this.bytesLeft = request.limitBytes();
     }
 
-    /// Ends [#sendTo] soon. Any thread.
+    /// Makes [#sendTo] return soon. Any thread may call it.
     public void cancel() {
         cancelled.countDown();
     }
@@ -101,7 +101,7 @@ public final class ContainerLogReader {
             var line = new ByteArrayOutputStream();
             boolean isGrowing;
             do {
-                // Before the read, so that the last lines are not missed.
+                // Check this before reading, so that the last lines are not missed.
                 isGrowing = follows && log.isOpen(run) && log.parts(run).higher(part) == null;
                 for (int next = in.read(); next >= 0 && cancelled.getCount() > 0; next = in.read()) {
                     line.write(next);
@@ -113,7 +113,7 @@ public final class ContainerLogReader {
                 out.flush();
             } while (isGrowing && !cancelled.await(POLL_MILLIS, TimeUnit.MILLISECONDS));
         } catch (NoSuchFileException _) {
-            // The container prints faster than the client reads.
+            // The part was already deleted, because the container prints faster than the client reads.
         }
     }
 }

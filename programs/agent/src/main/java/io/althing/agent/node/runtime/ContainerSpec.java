@@ -4,13 +4,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// What a runtime needs to start a container. All references are resolved.
+/// Everything that a runtime needs to start a container, with all references already resolved.
 ///
-/// @param id unique on the node, and a valid file name
-/// @param command empty for that of the image
-/// @param workingDirectory empty for the default of the runtime
-/// @param root a directory for this container alone
-/// @param mounts the file or directory of the node for each `mountPath`; the runtime creates a
+/// @param id an id that is unique on the node and is a valid file name
+/// @param command the command; empty to use the command of the image
+/// @param workingDirectory the working directory; empty for the default of the runtime
+/// @param root a directory that only this container uses
+/// @param mounts maps each `mountPath` to a file or directory of the node; the runtime creates a
 ///     missing one as a directory
 public record ContainerSpec(
         String id,

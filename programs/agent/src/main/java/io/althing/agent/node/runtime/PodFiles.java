@@ -10,7 +10,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/// Changes files of pods. Links in them lead to directories of the node, and are never followed.
+/// File operations for the directories of pods. These directories contain links to other
+/// directories of the node, so a deletion never follows links.
 public final class PodFiles {
     private PodFiles() {}
 
@@ -24,8 +25,9 @@ public final class PodFiles {
         Files.deleteIfExists(path);
     }
 
-    /// Works relative to open directories where the system allows that. Otherwise a process of another
-    /// user could swap a directory for a link, and so make a root agent delete any file.
+    /// Deletes the content of a directory. It works relative to the open directory where the system
+    /// allows that. Otherwise a process of another user could swap a directory for a link, and so
+    /// make a root agent delete any file.
     private static void empty(Path directory, DirectoryStream<Path> entries) throws IOException {
         if (!(entries instanceof SecureDirectoryStream<Path> open)) {
             var _ = directory.toFile().setWritable(true);
@@ -55,22 +57,22 @@ public final class PodFiles {
         return (Integer) Files.getAttribute(path, "unix:uid");
     }
 
-    /// @param mode such as `rwx------`
+    /// Sets the permissions of a file from a text such as `rwx------`.
     public static void setMode(Path path, String mode) throws IOException {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
     }
 
-    /// Replaces a file in one step.
+    /// Replaces the content of a file atomically.
     public static void replace(Path file, byte[] content) throws IOException {
         Path written = file.resolveSibling(file.getFileName() + ".new");
         Files.write(written, content);
         Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /// Returns a path below a directory.
+    /// Resolves a path inside a directory.
     ///
-    /// @param path slashes at its beginning do not count
-    /// @throws IOException if it leads elsewhere
+    /// @param path the path; leading slashes are ignored
+    /// @throws IOException if the path contains a `..` segment or a zero byte
     public static Path below(Path directory, String path) throws IOException {
         if (path.indexOf(0) >= 0 || ("/" + path + "/").contains("/../")) {
             throw new IOException("the path \"" + path + "\" must not contain '..'");

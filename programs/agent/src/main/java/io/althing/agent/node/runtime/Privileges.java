@@ -29,11 +29,13 @@ public record Privileges(
         boolean mustNotEscalate,
         List<String> dropped,
         List<String> added) {
-    /// Those of the agent.
+    /// The privileges of a container without a `securityContext`, which runs with the agent's user
+    /// and groups.
     public static final Privileges INHERITED =
             new Privileges(null, null, List.of(), false, false, false, List.of(), List.of());
 
-    /// Reads the `securityContext` of a container, and that of its pod.
+    /// Reads the privileges from the `securityContext` of a container and of its pod. The
+    /// container's settings take precedence.
     public static Privileges of(JsonNode podSpec, JsonNode container) {
         JsonNode pod = podSpec.path("securityContext");
         JsonNode own = container.path("securityContext");
@@ -52,7 +54,8 @@ public record Privileges(
                 ObjectJson.texts(own.at("/capabilities/add")));
     }
 
-    /// A number that does not fit becomes -1, which is refused. It must not wrap around to root.
+    /// Parses a uid or gid, or returns null if it is absent. A number that does not fit into an int
+    /// becomes -1, which is rejected later, so that it cannot wrap around to root.
     private static @Nullable Integer id(JsonNode number) {
         return !number.isNumber() ? null : Integer.valueOf(number.canConvertToInt() ? number.asInt() : -1);
     }

@@ -22,14 +22,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// A process with all that it starts.
+/// A running container that consists of a main process and all processes that it starts.
 final class ProcessContainer implements RunningContainer {
     private static final System.Logger LOG = System.getLogger(ProcessContainer.class.getName());
     private static final int EXEC_OUTPUT_BYTES_MAX = 1024;
     private static final long POLL_MILLIS = 50;
     private static final Duration OUTPUT_WAIT = Duration.ofSeconds(2);
 
-    /// The start time of a process is derived from that of the system, which moves with the clock.
+    /// The tolerance for comparing start times of a process. The start time is computed from the
+    /// boot time, which shifts when the clock is adjusted.
     private static final long START_TOLERANCE_MILLIS = 2_000;
 
     private final ContainerLauncher launcher;
@@ -43,7 +44,8 @@ final class ProcessContainer implements RunningContainer {
     private volatile boolean isTerminating;
     private volatile long pid;
 
-    /// @param record the file that names the process for the next agent
+    /// @param record the file that stores the pid and start time, so that the next agent can find
+    ///     and kill a leftover process
     ProcessContainer(
             ContainerLauncher launcher, Map<String, String> environment, Path directory, String marker, Path record) {
         this.launcher = launcher;
@@ -54,8 +56,9 @@ final class ProcessContainer implements RunningContainer {
     }
 
     void start(List<String> command, Consumer<InputStream> output) throws IOException {
-        // The JDK closes the pipe of a process when that ends, which would kill children that still
-        // shut down and print. The pipe of cat is open until the last of them has ended.
+        // Pipe the output through cat. The JDK closes the pipe of a process when the process ends, which would kill
+        // children that still print while they shut down. The pipe of cat stays open until the last child has
+        // ended.
         var copy = new ProcessBuilder("cat").redirectError(ProcessBuilder.Redirect.DISCARD);
         copy.environment().clear();
         List<Process> pipeline = ProcessBuilder.startPipeline(List.of(builder(command), copy));
@@ -72,12 +75,14 @@ final class ProcessContainer implements RunningContainer {
         var _ = main.onExit().thenRun(() -> onThread(() -> awaitEnd(main.exitValue(), pipeline.getLast(), reader)));
     }
 
-    /// Reading a pipe or searching processes would block the carrier of a virtual thread.
+    /// Runs a task on a new platform thread. Reading a pipe or searching processes would block the
+    /// carrier of a virtual thread.
     private static Thread onThread(Runnable task) {
         return Thread.ofPlatform().name("container-process").daemon().start(task);
     }
 
-    /// Returns the process of a record, unless its id now belongs to another one.
+    /// Returns the process that the content of a record file names. The result is empty if the
+    /// process has ended or its pid was reused.
     static Optional<ProcessHandle> recorded(String record) {
         if (!record.matches("\\d{1,18} \\d{1,18}")) {
             return Optional.empty();
@@ -100,7 +105,7 @@ final class ProcessContainer implements RunningContainer {
                 .redirectErrorStream(true);
     }
 
-    /// The JDK would search the `PATH` of the agent.
+    /// Finds a program on the container's `PATH`. The JDK would search the agent's `PATH` instead.
     private String program(String name) throws IOException {
         String path = environment.getOrDefault("PATH", "");
         boolean isSearched = !name.contains("/");

@@ -15,8 +15,9 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Runs the command of a container as a process, without isolation. The image is not used.
-/// Each `mountPath` is a link below the container's root, which is its working directory.
+/// Runs the command of a container as a plain process, without isolation. The image is not used.
+/// Each container has a root directory, which is its default working directory, and each
+/// `mountPath` becomes a link below that root.
 public final class ProcessRuntime implements ContainerRuntime {
     private static final System.Logger LOG = System.getLogger(ProcessRuntime.class.getName());
 
@@ -25,8 +26,8 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final String searchPath;
     private final int user;
 
-    /// @param records a directory for the ids of the running processes
-    /// @param searchPath the `PATH` of containers that set none
+    /// @param records the directory in which the pids of the running containers are recorded
+    /// @param searchPath the `PATH` of containers that do not set their own
     public ProcessRuntime(Path records, String searchPath) throws IOException {
         this.records = Files.createDirectories(records).toRealPath();
         this.marker = UUID.nameUUIDFromBytes(this.records.toString().getBytes(StandardCharsets.UTF_8)) + "/";
@@ -67,7 +68,7 @@ public final class ProcessRuntime implements ContainerRuntime {
             environment.putAll(spec.environment());
             environment.put(ProcessTrees.VARIABLE, ownMarker);
             for (Map.Entry<String, String> each : environment.entrySet()) {
-                // The JDK's message would have the value, which may be a secret.
+                // Check this here, because the JDK's error message would contain the value, which may be a secret.
                 if (each.getValue().indexOf(0) >= 0) {
                     throw ContainerException.ofConfiguration("the variable " + each.getKey() + " has a zero byte");
                 }
@@ -84,7 +85,8 @@ public final class ProcessRuntime implements ContainerRuntime {
         }
     }
 
-    /// As in a container, only the volumes outlast a restart.
+    /// Recreates the container's root directory with the links to its volumes. As in a real
+    /// container, only the volumes survive a restart.
     private static void prepareRoot(ContainerSpec spec) throws IOException {
         PodFiles.delete(spec.root());
         Files.createDirectories(spec.root());
@@ -103,7 +105,8 @@ public final class ProcessRuntime implements ContainerRuntime {
         }
     }
 
-    /// A directory of a volume goes before one of the node.
+    /// Resolves `workingDir`. It looks below the container's root first, where the volumes are, and
+    /// then on the node.
     private static Path workingDirectory(ContainerSpec spec) throws IOException {
         Path own = PodFiles.below(spec.root(), spec.workingDirectory());
         Path directory = Files.isDirectory(own) ? own : spec.root().resolve(spec.workingDirectory());

@@ -9,12 +9,14 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Finds the processes of containers. One whose parent has ended is no descendant any more, so on
-/// Linux a variable that all of them inherit identifies them, too.
+/// Finds and kills the processes of containers. A process whose parent has ended is no longer a
+/// descendant of the main process. So on Linux, processes are also recognized by an environment
+/// variable that they all inherit.
 final class ProcessTrees {
     static final String VARIABLE = "ALTHING_CONTAINER";
 
-    /// A process can start others between the search and the signal.
+    /// The limit for rounds of searching and killing. Several rounds are needed, because a process
+    /// can start others between the search and the signal.
     private static final int KILL_ROUNDS_MAX = 20;
 
     private ProcessTrees() {}
@@ -33,7 +35,7 @@ final class ProcessTrees {
         return found;
     }
 
-    /// Kills what [#find] returns, and returns how many processes that were.
+    /// Kills the processes that [#find] returns, and returns their number.
     static int kill(Collection<ProcessHandle> roots, String marker) {
         Set<ProcessHandle> killed = new LinkedHashSet<>();
         for (int round = 0; round < KILL_ROUNDS_MAX; round++) {
@@ -46,7 +48,8 @@ final class ProcessTrees {
         return killed.size();
     }
 
-    /// A process that has ended counts as alive until its parent collects it, but has no command.
+    /// Returns whether a process is running and is not a zombie. The JDK reports a zombie as alive,
+    /// but without a command.
     static boolean isRunning(ProcessHandle process) {
         return process.isAlive() && process.info().command().isPresent();
     }
@@ -57,7 +60,7 @@ final class ProcessTrees {
             return ("\0" + new String(environment, StandardCharsets.ISO_8859_1))
                     .contains("\0" + VARIABLE + "=" + marker);
         } catch (IOException _) {
-            // It has ended, belongs to another user, or this is not Linux.
+            // The process has ended or belongs to another user, or this system is not Linux.
             return false;
         }
     }

@@ -5,16 +5,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// One run of a container. Any thread.
+/// A handle for one run of a container. Implementations must be thread-safe.
 public interface RunningContainer {
+    /// The result of a command that was run with [#exec].
+    ///
     /// @param output the beginning of what the command has printed
     record ExecResult(int exitCode, String output) {}
 
     /// Returns the `containerID`, such as `process://4711`.
     String id();
 
-    /// Completes with the exit code of the main process, once no process of the container is left and
-    /// its output is read. A signal gives 128 plus its number.
+    /// Returns a future for the exit code of the main process. It completes when all processes of
+    /// the container have ended and the output has been read. A process that a signal has killed
+    /// has the code 128 plus the signal number.
     CompletableFuture<Integer> exit();
 
     /// Runs a command with the environment and the files of the container, and waits for its end.
@@ -22,7 +25,7 @@ public interface RunningContainer {
     /// @throws IOException if it cannot start, or was killed after the timeout
     ExecResult exec(List<String> command, Duration timeout) throws IOException, InterruptedException;
 
-    /// Asks all processes to end.
+    /// Asks all processes of the container to shut down, with SIGTERM.
     void terminate();
 
     void kill();

@@ -1,4 +1,5 @@
-/// The interface for a container runtime, the runtime of plain processes, and logs.
+/// Starts containers and stores their logs. It contains the interface for container runtimes, and
+/// the implementation that runs containers as plain processes.
 @NullMarked
 package io.althing.agent.node.runtime;
 
