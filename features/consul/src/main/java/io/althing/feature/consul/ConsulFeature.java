@@ -11,7 +11,8 @@ import io.althing.platform.settings.ProtocolSettings;
 import io.althing.store.module.StateMachineModule;
 import java.util.List;
 
-/// Consul's keys, sessions and prepared queries. The native API has only the keys.
+/// The feature that stores Consul's keys, sessions, events, prepared queries and ACLs. The native
+/// gRPC API gives access only to the keys.
 public final class ConsulFeature implements Feature {
     @Override
     public String name() {

@@ -15,9 +15,10 @@ import io.althing.store.module.StateMachineModule;
 import java.time.Duration;
 import java.util.List;
 
-/// ZooKeeper's tree and sessions.
+/// The feature that stores ZooKeeper's tree of nodes and its sessions.
 public final class ZooKeeperFeature implements Feature {
-    /// Not a setting of ZooKeeper's protocol, because a leader without that protocol needs it, too.
+    /// This setting belongs to the feature and not to the ZooKeeper protocol, because the leader
+    /// needs it even if it does not serve that protocol.
     private static final ProtocolSetting<Duration> CLEANUP_INTERVAL = ProtocolSetting.duration(
             "zookeeper-cleanup-interval",
             "60s",

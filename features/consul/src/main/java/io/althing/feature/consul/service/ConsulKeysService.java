@@ -35,7 +35,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/// althing.v1.ConsulKeys: the keys of Consul's clients, for operators.
+/// Implements the gRPC service `althing.v1.ConsulKeys`, with which operators read and change the
+/// keys that Consul's clients use.
 public final class ConsulKeysService extends ConsulKeysGrpc.ConsulKeysImplBase {
     private static final int LIST_DEFAULT = 100;
     private static final int LIST_MAX = 1_000;
@@ -120,7 +121,7 @@ public final class ConsulKeysService extends ConsulKeysGrpc.ConsulKeysImplBase {
             if (request.getKey().isEmpty()) {
                 throw new IllegalArgumentException("the key must not be empty");
             }
-            // Consul's clients in Go refuse such a key, or remove the slash.
+            // Consul's Go clients reject a key with a leading slash, or remove the slash.
             if (request.getKey().startsWith("/") && request.getIfIndex() == 0) {
                 throw new IllegalArgumentException("the keys of Consul's clients begin without a slash: remove it");
             }
@@ -162,7 +163,9 @@ public final class ConsulKeysService extends ConsulKeysGrpc.ConsulKeysImplBase {
         });
     }
 
-    /// The state machine has the texts that Consul's clients know, which name no next step.
+    /// Replaces the message of a failed compare-and-set by a message that names the next step. The
+    /// state machine uses Consul's own messages, which name none. Other refusals are returned
+    /// unchanged.
     private static Refusal explain(Refusal refusal, KvOperation operation) {
         String cause = operation.index() == 0
                 ? "the key exists already"

@@ -1,4 +1,4 @@
-/// The native API of Consul's keys.
+/// Implements the native gRPC API for Consul's keys.
 @NullMarked
 package io.althing.feature.consul.service;
 

@@ -33,8 +33,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The state machine of Consul's keys, sessions, events, prepared queries and ACLs. It has no
-/// background work: sessions, lock delays and tokens end with leases.
+/// The state machine of Consul's keys, sessions, events, prepared queries and ACLs. It needs no
+/// background task, because sessions, lock delays and expiring tokens all end when their leases
+/// end.
 public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     public static final int NUMBER = 4;
     public static final ConsulModule MACHINE = new ConsulModule();
@@ -90,7 +91,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         if (session == null || !session.node().equals(node)) {
             throw invalidSession(id);
         }
-        // As in Consul, the permission for the node is enough for an idle session.
+        // As in Consul, the permission for the node is enough to destroy a session that holds no locks.
         if (!keys.hasClientLease(session.lease())
                 && !ENTRIES.attachedTo(keys, session.lease()).isEmpty()) {
             throw foreignSession(id);
@@ -105,7 +106,9 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         AclWriter.leaseEnded(lease, keys);
     }
 
-    /// The store deletes the session and its queries with the lease.
+    /// Releases the locks of a session that is ending, and records the change for blocking queries.
+    /// The store itself deletes the session and its prepared queries, because they are attached to
+    /// the session's lease.
     private static void sessionEnds(ConsulSession session, Workspace keys) {
         new KvWriter(keys).sessionEnds(session);
         LAST_CHANGES.add(keys, Change.SESSIONS);
@@ -114,12 +117,14 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         }
     }
 
-    /// Returns the session that ends with a lease, if there is one.
+    /// Returns the session that is attached to the lease, or an empty stream if there is none.
     private static Stream<ConsulSession> sessionOf(long lease, KeyspaceView keys) {
         return SESSIONS.attachedTo(keys, lease).stream().map(id -> Objects.requireNonNull(SESSIONS.get(keys, id)));
     }
 
-    /// Returns the lease of a session, or 0 for null. Refuses a session that does not exist.
+    /// Returns the id of the session's lease, or 0 if `session` is null.
+    ///
+    /// @throws RefusalException if the session does not exist
     static long leaseOf(@Nullable UUID session, KeyspaceView keys) {
         if (session == null) {
             return 0;
@@ -131,7 +136,8 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         return row.lease();
     }
 
-    /// As [#leaseOf], for a session that a request names. It has the rules of a lease: see
+    /// Returns the same as [#leaseOf], but also rejects a session that the caller may not use. The
+    /// rules for using a session are the rules for using its lease: see
     /// [io.althing.store.command.Authorizer#checkLease].
     static long usableLeaseOf(@Nullable UUID session, KeyspaceView keys) {
         long lease = leaseOf(session, keys);
@@ -183,9 +189,11 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
         LAST_CHANGES.add(keys, Change.QUERIES);
     }
 
-    /// Refuses a request whose permissions were checked for another name than the query has.
+    /// Rejects the request unless the stored query has the expected name. The permissions of the
+    /// request were checked for that name, so they are not valid for a query that has been renamed
+    /// since.
     ///
-    /// @param name null if the query must not exist
+    /// @param name the expected name; null if the query must not exist
     private static void requireName(UUID id, @Nullable String name, KeyspaceView keys) {
         var query = QUERIES.get(keys, id);
         if (!Objects.equals(name, query == null ? null : query.name())) {
@@ -205,7 +213,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
             case ConsulRequest.PutQuery(var query, var replaces) ->
                 writing(
                         ConsulView.nameOfQuery(query.name()),
-                        // The query answers for its name in any case.
+                        // Queries are looked up without regard to case, so the lower-case name is needed too.
                         ConsulView.nameOfQuery(AsciiCase.lower(query.name())),
                         ConsulView.nameOfQuery(Objects.requireNonNullElse(replaces, query.name())));
             case ConsulRequest.DeleteQuery(var _, var name) -> writing(ConsulView.nameOfQuery(name));
@@ -253,7 +261,7 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
     public List<Bytes> namesOf(long lease, KeyspaceView keys) {
         List<String> locked = ENTRIES.attachedTo(keys, lease);
         if (locked.isEmpty()) {
-            // Many users create sessions on one node, so an idle one is for its owner only.
+            // Many users create sessions on the same node, so only its owner may use a session without locks.
             return List.of();
         }
         return Stream.concat(
@@ -262,7 +270,8 @@ public final class ConsulModule extends TypedStateMachine<ConsulRequest> {
                 .toList();
     }
 
-    /// Clients can delete, and end and create sessions, while there is no space.
+    /// Classifies creating and destroying sessions, and transactions that only lock or unlock, as
+    /// liveness work. All other requests are ordinary work.
     @Override
     protected WorkClass workClassOf(ConsulRequest request) {
         return switch (request) {

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A request to [ConsulModule]. Its response is a [ConsulResponse] or a refusal.
 ///
-/// While authentication is on, the caller must be allowed to write or read the keys `key/KEY`,
-/// `session/NODE`, `event/NAME` and `query/NAME`.
+/// While authentication is enabled, the caller needs the read or write permission for the name of
+/// each object that the request uses. These names are `key/KEY`, `session/NODE`, `event/NAME` and
+/// `query/NAME`.
 public sealed interface ConsulRequest {
     @Limit(of = "value of a key", unit = Limit.Unit.BYTES)
     int VALUE_BYTES_MAX = 512 << 10;
@@ -25,7 +26,8 @@ public sealed interface ConsulRequest {
     int SESSION_BYTES_MAX = 64 << 10;
     int QUERY_BYTES_MAX = 64 << 10;
 
-    /// Executes operations on keys: all of them, in this order, or none.
+    /// Executes operations on keys in the given order, as one transaction: either all of them take
+    /// effect, or none.
     record Execute(List<KvOperation> operations) implements ConsulRequest, Validated {
         public Execute {
             operations = List.copyOf(operations);
@@ -51,14 +53,15 @@ public sealed interface ConsulRequest {
         }
     }
 
-    /// Ends a session. Its locks are released, as if it had expired.
+    /// Ends a session and releases its locks, as if the session had expired.
     ///
-    /// @param node that of the session, else it is not found
+    /// @param node the node of the session; with any other node, the session is reported as not
+    ///     found
     record DestroySession(UUID id, String node) implements ConsulRequest {}
 
-    /// Fires an event. The response has its id.
+    /// Fires a user event. The response contains the event with its id.
     ///
-    /// @param random makes the id unique
+    /// @param random a random number that makes the id of the event unique
     record FireEvent(long random, String name, Bytes payload, String nodeFilter, String serviceFilter, String tagFilter)
             implements ConsulRequest, Validated {
         @Override
@@ -67,9 +70,10 @@ public sealed interface ConsulRequest {
         }
     }
 
-    /// Stores a prepared query.
+    /// Creates or replaces a prepared query.
     ///
-    /// @param replaces the name of the stored one that it replaces; null if it is new
+    /// @param replaces the current name of the stored query with the same id; null to create a
+    ///     query
     record PutQuery(PreparedQuery query, @Nullable String replaces) implements ConsulRequest, Validated {
         @Override
         public void validate() {
@@ -77,15 +81,22 @@ public sealed interface ConsulRequest {
         }
     }
 
-    /// @param name that of the query, else it is not found
+    /// Deletes a prepared query.
+    ///
+    /// @param name the current name of the query; with any other name, the query is reported as not
+    ///     found
     record DeleteQuery(UUID id, String name) implements ConsulRequest {}
 
-    /// @param isNew whether it must not exist; otherwise it must
+    /// Creates or updates an ACL policy.
+    ///
+    /// @param isNew true if the policy must not exist yet; false if it must exist
     record PutAclPolicy(AclPolicy policy, boolean isNew) implements ConsulRequest {}
 
     record DeleteAclPolicy(UUID id) implements ConsulRequest {}
 
-    /// @param isNew whether it must not exist; otherwise it must
+    /// Creates or updates an ACL role.
+    ///
+    /// @param isNew true if the role must not exist yet; false if it must exist
     record PutAclRole(AclRole role, boolean isNew) implements ConsulRequest {}
 
     record DeleteAclRole(UUID id) implements ConsulRequest {}

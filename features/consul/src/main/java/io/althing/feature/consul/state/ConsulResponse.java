@@ -7,11 +7,12 @@ import java.util.List;
 
 /// The result of a [ConsulRequest].
 public sealed interface ConsulResponse extends ModuleResponse {
-    /// The request took effect.
+    /// The request succeeded.
     ///
-    /// @param revision of the change; that of the last one if nothing changed
-    /// @param results for each operation on keys the entries that it read or wrote; only those of
-    ///     reads have a value
+    /// @param revision the revision of this change, or of the latest change if the request changed
+    ///     nothing
+    /// @param results the entries that each operation on keys read or wrote; only the entries that
+    ///     were read contain their value
     record Done(long revision, List<List<KvEntry>> results) implements ConsulResponse {
         public Done {
             results = List.copyOf(results);
@@ -20,9 +21,9 @@ public sealed interface ConsulResponse extends ModuleResponse {
 
     record Fired(UserEvent event) implements ConsulResponse {}
 
-    /// Operations on keys have failed, so none took effect.
+    /// At least one operation of a transaction failed, so none of its operations took effect.
     ///
-    /// @param errors of all operations that failed, in order
+    /// @param errors the errors of all failed operations, in the order of the operations
     record Failed(List<OperationError> errors) implements ConsulResponse {
         public Failed {
             errors = List.copyOf(errors);
@@ -34,17 +35,20 @@ public sealed interface ConsulResponse extends ModuleResponse {
         }
     }
 
-    /// @param operation its position
+    /// The reason why one operation of a transaction failed.
+    ///
+    /// @param operation the position of the operation in the transaction, counted from 0
     record OperationError(int operation, Refusal refusal) {}
 
     enum Reason implements Refusal.Reason {
         NO_SUCH_KEY(Kind.NOT_FOUND),
         KEY_EXISTS(Kind.ALREADY_EXISTS),
-        /// The key has another change revision, or does not exist.
+        /// A compare-and-set failed: the key does not have the index that the operation expects.
         CHANGED(Kind.ABORTED),
         /// Another session holds the lock.
         LOCK_HELD(Kind.FAILED_PRECONDITION),
-        /// The last holder has lost its session a short time ago.
+        /// The key cannot be locked yet, because the session that last held the lock has ended and
+        /// its lock delay is still running.
         LOCK_DELAY(Kind.FAILED_PRECONDITION),
         LOCK_NOT_HELD(Kind.FAILED_PRECONDITION),
         NO_SUCH_SESSION(Kind.NOT_FOUND),
@@ -55,7 +59,7 @@ public sealed interface ConsulResponse extends ModuleResponse {
         QUERY_EXISTS(Kind.ALREADY_EXISTS),
         QUERY_NAME_TAKEN(Kind.ALREADY_EXISTS),
         QUERY_NAME_TOO_LONG(Kind.INVALID_ARGUMENT),
-        /// The operations read more than one response can have.
+        /// The operations read more data than fits into one response.
         RESULT_TOO_LARGE(Kind.RESOURCE_EXHAUSTED);
 
         private final Kind kind;

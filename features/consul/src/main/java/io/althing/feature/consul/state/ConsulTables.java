@@ -25,39 +25,46 @@ final class ConsulTables {
 
     record QueryName(String lowerCase, UUID id) {}
 
-    /// Changes that may leave no row, but whose revision blocking queries need.
+    /// The kinds of change whose latest revision is recorded in [ConsulTables#LAST_CHANGES].
+    /// Blocking queries need this revision even if the change was a deletion, which leaves no row.
     enum Change {
         SESSIONS,
         QUERIES,
-        /// The deletions that [ConsulTables#DELETIONS] has forgotten.
+        /// Stands for all deletions whose rows were removed from [ConsulTables#DELETIONS] because
+        /// that table was full.
         OTHER_DELETIONS
     }
 
-    /// A locked key is attached to the lease of its session.
+    /// Consul's keys with their values. A locked key is attached to the lease of the session that
+    /// holds the lock.
     static final Table<String, Content> ENTRIES = Table.of(1, "entries", String.class, Content.class);
 
-    /// The keys that no session can lock, each attached to a lease that ends with the delay.
+    /// The keys that cannot be locked because their lock delay is running. Each row is attached to
+    /// a lease that expires at the end of the delay.
     static final Table<String, Empty> LOCK_DELAYS = Table.ofKeys(2, "lock_delays", String.class);
 
-    /// The folders in which keys were deleted. The revision of a row is that of the last deletion.
+    /// The folders in which keys were deleted. The revision of a row is the revision of the latest
+    /// deletion in that folder.
     static final Table<String, Empty> DELETIONS = Table.ofKeys(3, "deletions", String.class);
 
-    /// A session is attached to its lease.
+    /// The sessions by id. Each row is attached to the lease of its session.
     static final Table<UUID, ConsulSession> SESSIONS = Table.of(4, "sessions", UUID.class, ConsulSession.class);
 
-    /// The last events, by their revision.
+    /// The most recent user events, keyed by the revision at which they were fired.
     static final Table<Long, UserEvent> EVENTS = Table.of(5, "events", Long.class, UserEvent.class);
 
     static final Table<QueryName, Empty> QUERY_NAMES = Table.ofKeys(6, "query_names", QueryName.class);
 
-    /// A query of a session is attached to the lease of that session.
+    /// The prepared queries by id. A query that belongs to a session is attached to the lease of
+    /// that session.
     static final Table<UUID, PreparedQuery> QUERIES = Table.of(7, "queries", UUID.class, PreparedQuery.class)
             .indexedBy(
                     QUERY_NAMES,
                     (id, query) ->
                             query.hasName() ? List.of(new QueryName(AsciiCase.lower(query.name()), id)) : List.of());
 
-    /// A row is written with each change of its kind.
+    /// Has one row for each kind of [Change]. Every change of that kind writes the row again, so
+    /// the row's revision is the revision of the latest change.
     static final Table<Change, Empty> LAST_CHANGES = Table.ofKeys(8, "last_changes", Change.class);
 
     static final List<Table<?, ?>> ALL =
@@ -65,7 +72,7 @@ final class ConsulTables {
 
     private ConsulTables() {}
 
-    /// Returns the part of a key up to and with its last slash.
+    /// Returns the key up to and including its last slash, or the empty string if it has no slash.
     static String folderOf(String key) {
         return key.substring(0, key.lastIndexOf('/') + 1);
     }

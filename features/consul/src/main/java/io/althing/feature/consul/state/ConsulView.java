@@ -22,11 +22,12 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads keys, sessions, events and prepared queries in one state of the store:
+/// Reads keys, sessions, events and prepared queries from one state of the store, such as
 /// `store().keys(ConsulModule.NUMBER)`. Methods that return values read from the disk.
 ///
-/// To wait for a change, read `revision of ...` and the data from one view, and watch the range
-/// `changes of ...` from the next revision on.
+/// To implement a blocking query, read the data and call the matching `revisionOf...` method on the
+/// same view. Then watch the range that the matching `changesOf...` method returns, starting at the
+/// next revision.
 public final class ConsulView {
     private final KeyspaceView keys;
 
@@ -34,13 +35,13 @@ public final class ConsulView {
         this.keys = keys;
     }
 
-    /// Returns the name that permissions have for a key. It is a prefix of the names of all keys that
-    /// begin with this one.
+    /// Returns the name under which permissions refer to a key, `key/KEY`. For a prefix of keys,
+    /// the result is the common prefix of their names.
     public static Bytes nameOfKey(String key) {
         return Bytes.utf8("key/" + key);
     }
 
-    /// Returns the name that permissions have for the sessions of a node.
+    /// Returns the name under which permissions refer to the sessions of a node.
     public static Bytes nameOfSession(String node) {
         return Bytes.utf8("session/" + node);
     }
@@ -58,16 +59,18 @@ public final class ConsulView {
         return row == null ? null : KvEntry.of(row);
     }
 
-    /// Returns the entries whose keys begin with the prefix, in order. Each is loaded when the stream
-    /// reaches it.
+    /// Returns the entries whose keys begin with the prefix, in key order. The stream loads the
+    /// entries lazily.
     public Stream<KvEntry> entries(String prefix) {
         return ENTRIES.startingWith(prefix).scan(keys).map(KvEntry::of);
     }
 
-    /// Returns the keys that begin with the prefix. Of those that have the separator after it, only the
-    /// part up to the separator is returned, once.
+    /// Returns the keys that begin with the prefix. A key that contains the separator after the
+    /// prefix is cut off after that separator, and each such folder is returned once. For example,
+    /// with the prefix `a/` and the separator `/`, the keys `a/b/1` and `a/b/2` are returned as
+    /// `a/b/`.
     ///
-    /// @param separator empty for none
+    /// @param separator the end of a folder's name; empty to return all keys in full
     public List<String> keys(String prefix, String separator) {
         KeyPage.checkSeparator(separator);
         var rest = ENTRIES.startingWith(prefix);
@@ -84,12 +87,13 @@ public final class ConsulView {
         return found;
     }
 
-    /// Returns the keys that no session can lock now.
+    /// Returns the keys that cannot be locked now, because their lock delay is running.
     public List<String> keysInLockDelay() {
         return LOCK_DELAYS.all().keys(keys, Integer.MAX_VALUE);
     }
 
-    /// Returns the revision of the last change of a key, or of a later deletion of another one.
+    /// Returns the revision of the key's latest change, for blocking queries. For a key that does
+    /// not exist, returns the revision of the latest deletion that may have removed it, or 0.
     public long revisionOfKey(String key) {
         long revision = lastChange(ENTRIES.where(key));
         return revision == 0 ? lastDeletion(key) : revision;
@@ -99,8 +103,9 @@ public final class ConsulView {
         return KeyRange.single(ENTRIES.bytesOf(key));
     }
 
-    /// Returns the revision of the last change of the keys that begin with the prefix, or of a later
-    /// deletion of another one.
+    /// Returns the revision of the latest change among the keys that begin with the prefix, for
+    /// blocking queries. Deletions are recorded only by folder, so the result can also be the later
+    /// revision at which another key was deleted.
     public long revisionOfKeys(String prefix) {
         long deletion = Math.max(lastDeletion(prefix), lastChange(DELETIONS.startingWith(prefix)));
         return Math.max(deletion, lastChange(ENTRIES.startingWith(prefix)));
@@ -116,12 +121,15 @@ public final class ConsulView {
                 lastChange(DELETIONS.where(ConsulTables.folderOf(key))));
     }
 
-    /// Returns 0 if there are no rows. Reads nothing from the disk.
+    /// Returns the highest revision at which any of the rows was changed, or 0 if there are no
+    /// rows. Reads nothing from the disk.
     private long lastChange(Slice<?, ?> rows) {
         return rows.scan(keys).mapToLong(Row::modRevision).max().orElse(0);
     }
 
-    /// Executes operations that only read.
+    /// Executes a transaction whose operations only read.
+    ///
+    /// @throws IllegalArgumentException if an operation tries to write
     public ConsulResponse read(List<KvOperation> operations) {
         return new KvTransaction(keys, null).execute(operations);
     }
@@ -157,9 +165,12 @@ public final class ConsulView {
         return row == null ? null : Versioned.of(row);
     }
 
-    /// Finds the query with this name, else the template with the longest name that it begins with.
-    /// Ignores the case of ASCII letters. Finds none for a name that is longer than
-    /// [PreparedQuery#NAME_LENGTH_MAX].
+    /// Returns the prepared query that answers for a name, or null if there is none. A query with
+    /// exactly this name is preferred. Otherwise the result is the template whose name is the
+    /// longest prefix of `name`.
+    ///
+    /// The comparison ignores the case of ASCII letters. A name that is longer than
+    /// [PreparedQuery#NAME_LENGTH_MAX] matches nothing.
     public @Nullable Versioned<PreparedQuery> queryFor(String name) {
         if (name.length() > PreparedQuery.NAME_LENGTH_MAX) {
             return null;

@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A part of the list of keys with a prefix.
+/// One page of the list of keys that begin with a prefix.
 ///
-/// @param token continues the list, and tells nothing about keys; empty after the last part
+/// @param token the token that requests the next page; empty on the last page. It is sealed, so it
+///     reveals no key to the caller
 public record KeyPage(List<Item> items, String token) {
     @Limit(
             of = "keys and values that one page of a list of keys reads",
@@ -22,18 +23,23 @@ public record KeyPage(List<Item> items, String token) {
             beyond = "the page is shorter, and has a token for the next")
     private static final int BYTES_MAX = 1 << 20;
 
-    /// To search a key for it can take the product of both lengths.
+    /// The length is limited because searching a key for the separator can take time proportional
+    /// to the product of both lengths.
     @Limit(of = "separator in a list of keys", unit = Limit.Unit.CHARACTERS)
     private static final int SEPARATOR_LENGTH_MAX = 64;
 
-    /// @param entry null for a folder
+    /// A key or a folder in the list.
+    ///
+    /// @param entry the entry of the key; null for a folder
     public record Item(String name, @Nullable KvEntry entry) {}
 
-    /// Reads a page. It has a folder only if the caller may read a key in it.
+    /// Reads one page of the keys that the caller may read. A folder is listed only if the caller
+    /// may read a key in it.
     ///
-    /// @param separator ends the name of a folder; empty for a list without folders
-    /// @param token of the page before; empty to begin
-    /// @throws IllegalArgumentException if the token is not from this list, or the separator is too long
+    /// @param separator the end of a folder's name; empty for a list without folders
+    /// @param token the token of the previous page; empty for the first page
+    /// @throws IllegalArgumentException if the token is not from this list, or the separator is too
+    ///     long
     public static KeyPage read(
             KeyspaceView keys, String prefix, String separator, String token, int limit, Predicate<String> mayRead) {
         checkSeparator(separator);
@@ -63,6 +69,8 @@ public record KeyPage(List<Item> items, String token) {
         return new KeyPage(items, "");
     }
 
+    /// Checks the length of a separator.
+    ///
     /// @throws IllegalArgumentException if the separator is too long
     public static void checkSeparator(String separator) {
         if (separator.length() > SEPARATOR_LENGTH_MAX) {

@@ -6,12 +6,12 @@ import io.althing.store.data.Bytes;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// A key with its value and its lock.
+/// A Consul key with its value and the state of its lock.
 ///
-/// @param flags a number that clients choose; unsigned
-/// @param lockIndex how often the lock was acquired; 0 after a write without the lock
-/// @param session the holder of the lock; null if it is free
-/// @param createRevision 0 if the key does not exist
+/// @param flags an unsigned number that clients store with the value
+/// @param lockIndex how many times the lock was acquired; a plain write of the key resets it to 0
+/// @param session the session that holds the lock; null if the key is not locked
+/// @param createRevision the revision at which the key was created; 0 if the key does not exist
 public record KvEntry(
         String key,
         Bytes value,

@@ -5,13 +5,14 @@ import io.althing.store.data.Bytes;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// One operation on keys, with the fields that Consul's transactions have.
+/// One operation on keys, with the same fields as an operation in a Consul transaction.
 ///
-/// @param key the prefix for [Verb#GET_TREE] and [Verb#DELETE_TREE]
-/// @param value empty for operations that write none
-/// @param flags stored with the value; unsigned
-/// @param index the change revision that the key must have; 0 if it must not exist
-/// @param session that acquires, releases, or must hold the lock
+/// @param key the key, or the prefix for [Verb#GET_TREE] and [Verb#DELETE_TREE]
+/// @param value the value to write; empty if the operation writes no value
+/// @param flags an unsigned number that is stored with the value
+/// @param index for operations that compare, the revision at which the key must last have changed;
+///     0 if the key must not exist
+/// @param session the session that acquires the lock, releases it, or must hold it
 public record KvOperation(
         Verb verb,
         String key,
@@ -49,7 +50,7 @@ public record KvOperation(
         }
     }
 
-    /// For verbs that need only a key.
+    /// Creates an operation whose verb needs only a key.
     public static KvOperation of(Verb verb, String key) {
         return new KvOperation(verb, key, Bytes.EMPTY, 0, 0, null);
     }

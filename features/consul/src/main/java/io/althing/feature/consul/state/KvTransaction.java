@@ -10,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Executes operations on keys. After one that fails, the others are executed, too, so that the client
-/// learns all errors. The texts of refusals are those that Consul's clients know.
+/// Executes the operations of one transaction on keys. If an operation fails, the remaining
+/// operations are still executed, so that the client receives all errors. The error messages follow
+/// Consul's, because clients compare them.
 final class KvTransaction {
-    /// Every member reads the results, only one sends them.
+    /// The results are limited because every member builds them, although only one member sends
+    /// them to the client.
     @Limit(of = "results of a transaction", unit = Limit.Unit.BYTES)
     private static final long RESULT_BYTES_MAX = 32L << 20;
 
@@ -24,7 +26,7 @@ final class KvTransaction {
     private final @Nullable KvWriter writer;
     private long resultBytes;
 
-    /// @param writer null if all operations only read
+    /// @param writer the writer for changes; null for a transaction that only reads
     KvTransaction(KeyspaceView keys, @Nullable KvWriter writer) {
         this.keys = keys;
         this.view = new ConsulView(keys);
@@ -110,7 +112,8 @@ final class KvTransaction {
         }
     }
 
-    /// Returns the entry if the session of the operation holds its lock.
+    /// Returns the entry if the session of the operation holds its lock, and rejects the operation
+    /// otherwise.
     private static KvEntry held(KvOperation operation, @Nullable KvEntry entry) {
         if (entry == null || entry.session() == null || !entry.session().equals(operation.session())) {
             throw Reason.LOCK_NOT_HELD.because("the session does not hold the lock of key \"" + operation.key() + "\"");

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes keys and their locks. Its methods return the written entry without its value.
 final class KvWriter {
-    /// Deletions are stored by folder, so that blocking queries on other folders do not end. When
-    /// there are too many folders, one row replaces them.
+    /// The maximum number of folders whose latest deletion is recorded. Deletions are recorded by
+    /// folder so that they do not raise the index of blocking queries on other folders. At the
+    /// limit, one row for all folders replaces the recorded rows.
     static final int DELETION_FOLDERS_MAX = 1_000;
 
     private final Workspace keys;
@@ -26,7 +27,8 @@ final class KvWriter {
         this.keys = keys;
     }
 
-    /// Locks are advisory: the entry stays locked by its session.
+    /// Writes the key regardless of its lock, because locks are advisory. A locked key stays locked
+    /// by the same session.
     KvEntry set(KvOperation operation, @Nullable KvEntry before) {
         UUID holder = before == null ? null : before.session();
         return put(operation, 0, holder, ConsulModule.leaseOf(holder, keys), before);
@@ -55,7 +57,8 @@ final class KvWriter {
         return put(operation, before.lockIndex(), null, 0, before);
     }
 
-    /// Writes the value and flags of an operation. What changes nothing makes no new revision.
+    /// Writes the value and the flags of an operation. If the entry would stay the same, nothing is
+    /// written, so no new revision is created.
     private KvEntry put(
             KvOperation operation, long lockIndex, @Nullable UUID session, long lease, @Nullable KvEntry before) {
         String key = operation.key();
@@ -83,7 +86,8 @@ final class KvWriter {
         }
     }
 
-    /// Releases or deletes the keys that a session has locked, before its lease ends.
+    /// Releases or deletes the keys that a session has locked, and starts their lock delay. Must be
+    /// called before the session's lease ends.
     void sessionEnds(ConsulSession session) {
         long delay = 0;
         for (String key : ENTRIES.attachedTo(keys, session.lease())) {

@@ -1,5 +1,5 @@
-/// Consul's keys, sessions, events and prepared queries. Its services, nodes and checks are those of
-/// the registry.
+/// Contains the replicated state of Consul's keys, sessions, events and prepared queries. Consul's
+/// services, nodes and health checks are stored by the feature `registry`.
 @NullMarked
 package io.althing.feature.consul.state;
 

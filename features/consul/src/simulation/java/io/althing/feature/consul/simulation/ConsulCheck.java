@@ -23,13 +23,16 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Replays the history on a [ConsulModel]. Each revision must be the effect of one request, or the end
-/// of sessions and lock delays whose time is over. Each response must be that of the model.
+/// Checks the history of a simulation by replaying it on a [ConsulModel]. Each revision must be the
+/// effect of one request, or the expiry of sessions and lock delays. Each response must equal the
+/// model's response.
 final class ConsulCheck {
-    /// Tolerance for the store's clocks beyond their drift: timers fire late, never early.
+    /// The tolerance that the check of expiry times allows in addition to the clock drift.
     private static final long SLACK_NANOS = 1_000_000L;
 
-    /// @param response null if the outcome is unknown
+    /// A transaction that a client sent.
+    ///
+    /// @param response the response; null if the client does not know the outcome
     private record Transaction(
             List<KvOperation> operations,
             long floorRevision,
@@ -41,10 +44,10 @@ final class ConsulCheck {
     private final SortedMap<Long, List<Transaction>> answered = new TreeMap<>();
     private final List<Transaction> unanswered = new ArrayList<>();
 
-    /// The revision by which a session has certainly ended.
+    /// For each session whose end a response has confirmed, the revision of that response.
     private final Map<UUID, Long> endedBy = new HashMap<>();
 
-    /// The last lock delay of each key.
+    /// The most recent lock delay of each key.
     private final Map<String, RecordedRenewals> delays = new HashMap<>();
 
     private long checked;
@@ -54,7 +57,8 @@ final class ConsulCheck {
         this.clockDrift = clockDrift;
     }
 
-    /// Notes that a client asks for a session, which lives for twice its TTL after each renewal.
+    /// Records that a client is creating a session, and returns the object that records the
+    /// session's renewals. The session lives for twice its TTL after each renewal.
     RecordedRenewals creates(ConsulSession session, long nowNanos) {
         var recorded = new RecordedRenewals(2 * session.ttl().toNanos());
         recorded.renewed(nowNanos, nowNanos);
@@ -75,7 +79,7 @@ final class ConsulCheck {
         }
     }
 
-    /// Returns the number of facts that it has checked.
+    /// Checks the whole history, and returns the number of facts that were checked.
     long check() {
         var keys = new KeyspaceReplay();
         var state = ConsulModel.of(new ConsulView(keys));
@@ -93,7 +97,8 @@ final class ConsulCheck {
         return checked;
     }
 
-    /// Checks the transactions that have seen this state and have changed nothing.
+    /// Checks the transactions that were answered before `revision` and changed nothing. Their
+    /// responses must match `state`.
     private void checkAnswersBefore(long revision, ConsulModel state) {
         var due = answered.headMap(revision);
         due.values().stream().flatMap(List::stream).forEach(each -> {
@@ -145,7 +150,8 @@ final class ConsulCheck {
                 () -> what + " ends too early, at " + atNanos + ": " + time);
     }
 
-    /// Finds the transaction that has made a revision. Others that name it came later and changed nothing.
+    /// Finds the transaction that created the revision, and fails if there is none. Other
+    /// transactions whose response has this revision were executed later and changed nothing.
     private void checkTransaction(long revision, ConsulModel before, ConsulModel after) {
         List<Transaction> naming = answered.getOrDefault(revision, new ArrayList<>());
         var certain = naming.stream().filter(each -> !keeps(each, after)).findFirst();
@@ -163,7 +169,7 @@ final class ConsulCheck {
                 !causes.isEmpty(),
                 () -> "no request explains revision " + revision + " from " + before + " to " + after + ": " + naming);
         if (causes.size() == 1) {
-            // It must not take effect again.
+            // Remove the transaction, so that it cannot explain a second revision.
             (causes.getFirst().response == null ? unanswered : naming).remove(causes.getFirst());
         }
     }

@@ -16,12 +16,13 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Consul's keys, sessions and lock delays in plain collections, with the rules that change them.
+/// A reference model of Consul's keys, sessions and lock delays in plain collections. The simulator
+/// compares the state machine with it.
 record ConsulModel(
         SortedMap<String, KvEntry> entries, SortedMap<UUID, ConsulSession> sessions, SortedSet<String> delayed) {
-    /// What a transaction does.
+    /// The outcome of a transaction on the model.
     ///
-    /// @param errors the reasons of the operations that fail, by position
+    /// @param errors the reason for each failed operation, keyed by the position of the operation
     record Effect(ConsulModel after, boolean isChange, List<List<KvEntry>> results, SortedMap<Integer, Reason> errors) {
         boolean hasResponse(ConsulResponse response) {
             if (response instanceof ConsulResponse.Failed(var failures)) {
@@ -45,7 +46,7 @@ record ConsulModel(
         return new ConsulModel(new TreeMap<>(entries), new TreeMap<>(sessions), new TreeSet<>(delayed));
     }
 
-    /// Ends a session, and returns the keys whose lock delay begins.
+    /// Ends a session, and returns the keys whose lock delay starts as a result.
     List<String> end(ConsulSession session, long revision) {
         sessions.remove(session.id());
         var held = entries.values().stream()
@@ -63,7 +64,8 @@ record ConsulModel(
         return keys;
     }
 
-    /// Executes a transaction on a copy. Each value must be new.
+    /// Executes a transaction on a copy of this model. Every written value must differ from all
+    /// earlier values, because the model does not handle writes that change nothing.
     Effect execute(List<KvOperation> operations, long revision) {
         ConsulModel next = copy();
         var results = new ArrayList<List<KvEntry>>();
@@ -119,7 +121,7 @@ record ConsulModel(
                         revision);
             case UNLOCK -> put(old, operation.value(), old.lockIndex(), null, revision);
             case DELETE, DELETE_CAS, DELETE_TREE -> {
-                // No whole key begins with another one.
+                // No key of the workload is a prefix of another key, so this also deletes a single key correctly.
                 entries.keySet().removeIf(each -> each.startsWith(key));
                 yield List.of();
             }

@@ -31,8 +31,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/// Clients that write a few keys and compete for their locks. Each has one session at a time, which it
-/// destroys, stops renewing, or loses with a health check.
+/// Simulates clients that write a few keys and compete for their locks. Each client has one session
+/// at a time. The session ends when the client destroys it, stops renewing it, or reports its
+/// health check as critical.
 final class ConsulWorkload implements Workload {
     private static final long THINK_NANOS = 200_000_000L;
     private static final int FIRST_CLIENT = 601;
@@ -73,7 +74,8 @@ final class ConsulWorkload implements Workload {
         }
     }
 
-    /// Without these clients the keyspace may have the requests of others, which the check does not know.
+    /// Checks the history, unless this run has no Consul clients. In such a run, the keyspace may
+    /// contain changes by other workloads, which the check cannot explain.
     @Override
     public long check() {
         return context.conditions().consulClients() == 0 ? 0 : check.check();
@@ -83,7 +85,7 @@ final class ConsulWorkload implements Workload {
         withMember(client, random, member -> new Owner(client, random).begin(member));
     }
 
-    /// Runs a task after a while with a member that is up, unless the run ends first.
+    /// Runs a task after a random delay with a member that is up, unless the run ends first.
     private void withMember(int client, RandomGenerator random, Consumer<SimMember> task) {
         recorder.after(client, random.nextLong(THINK_NANOS), () -> {
             if (!recorder.isClosed()) {
@@ -92,7 +94,8 @@ final class ConsulWorkload implements Workload {
         });
     }
 
-    /// One client, from the creation of a session until it gives the session up.
+    /// Simulates one client from the creation of a session until the client abandons or ends the
+    /// session.
     private final class Owner {
         private final int client;
         private final RandomGenerator random;
@@ -118,7 +121,8 @@ final class ConsulWorkload implements Workload {
             this.renewals = check.creates(session, recorder.nowNanos());
         }
 
-        /// Creates the session and links it to its check in one batch, as the protocol does.
+        /// Creates the session and links it to its health check in one batch, as the Consul
+        /// protocol does.
         void begin(SimMember member) {
             var node = new Node(health.node(), "", "10.0.0.1", new TreeMap<>(), new TreeMap<>());
             var passing = new Check(health, "", "", Health.PASSING, "", "", CheckDefinition.REPORTED);
@@ -173,7 +177,8 @@ final class ConsulWorkload implements Workload {
             return new KvOperation(verb, key, Bytes.utf8("c" + ++lastValue), 0, index, session.id());
         }
 
-        /// The client goes on without the response, and also if its session has ended.
+        /// Renews the session. The client does not wait for the response, and continues even if the
+        /// session has ended.
         private void renew(SimMember member) {
             long sentNanos = recorder.nowNanos();
             member.attempt(() -> member.member().keepAlive(session.lease(), outcome -> {
@@ -190,7 +195,7 @@ final class ConsulWorkload implements Workload {
                 if (call.result() instanceof CommandResult.ModuleResult result) {
                     check.ended(session, result.revision());
                 }
-                // The run would wait a minute until the registry forgets the failure of the check.
+                // Delete the check. Otherwise the run would wait a minute until the registry forgets its failure.
                 var delete = RegistryRequest.of(new RegistryOperation.DeleteCheck(health, RegistryOperation.ANY));
                 withMember(client, random, next -> send(next, delete.command(), _ -> {}));
                 open(client, random);

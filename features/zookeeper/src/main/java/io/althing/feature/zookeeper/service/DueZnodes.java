@@ -8,17 +8,20 @@ import io.althing.platform.controller.ControllerContext;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/// Deletes ZooKeeper's empty containers and expired TTL nodes. Like ZooKeeper it looks for them at
-/// intervals, because recipes would create a container again and again if it were deleted at once.
+/// Deletes ZooKeeper's empty containers and expired TTL nodes. Like ZooKeeper, it looks for them
+/// periodically. If it deleted an empty container at once, client recipes such as locks would have
+/// to create the container again and again.
 public record DueZnodes(ControllerContext context) implements Controller {
-    /// @param interval ZooKeeper's `znode.container.checkIntervalMs`
+    /// @param interval the time between two searches for nodes to delete, like ZooKeeper's
+    ///     `znode.container.checkIntervalMs`
     public record Settings(Duration interval) {}
 
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
         boolean isIdle = context.read(ZooKeeperModule.MACHINE, keys -> new ZnodeTree(keys).dueNodes(nowMillis, 1))
                 .isEmpty();
-        // With one log entry per interval, clients could leave nodes behind faster than they are deleted.
+        // After a deletion, run again at once. With only one log entry per interval, clients could leave nodes
+        // behind faster than they are deleted.
         return isIdle
                 ? Controller.next(context.provided(Settings.class).interval().toMillis())
                 : context.write(ZooKeeperModule.MACHINE, new ZooKeeperRequest.DeleteDue())

@@ -10,8 +10,9 @@ import io.althing.store.auth.Caller;
 import io.althing.store.command.Authorizer;
 import java.util.List;
 
-/// What a caller of the native API may do with nodes. Root is ZooKeeper's superuser. Any other user needs a role,
-/// and is judged by ACLs like a client of ZooKeeper that has logged in with the user's password.
+/// Decides which nodes a caller of the native API may access. Root acts as ZooKeeper's superuser.
+/// Any other user needs a role that covers the node, and the node's ACL must also allow the access.
+/// The ACL treats the user like a ZooKeeper client that has logged in with the user's password.
 record TreeAccess(Authorizer authorizer, Caller caller, List<Identity> identities) {
     private static final List<Identity> SUPER = List.of(new Identity("super", ""));
 
@@ -45,7 +46,8 @@ record TreeAccess(Authorizer authorizer, Caller caller, List<Identity> identitie
         }
     }
 
-    /// Returns a node for a response. Only root sees the hashes of passwords.
+    /// Converts a node into its message for a response. Password hashes in the ACL are hidden from
+    /// everyone except root.
     io.althing.api.v1.Znode shown(String path, Znode node, boolean isStatOnly) {
         List<AclEntry> acl = identities.equals(SUPER)
                 ? node.acl()

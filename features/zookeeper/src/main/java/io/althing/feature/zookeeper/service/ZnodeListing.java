@@ -14,16 +14,20 @@ import io.althing.store.data.Bytes;
 import java.util.Iterator;
 import java.util.List;
 
-/// Builds pages of znodes and sessions from one state.
+/// Builds pages of the lists of znodes and sessions from one state of the tree.
 record ZnodeListing(ZnodeTree tree) {
-    /// A page ends after the node with which it reaches this size. Clients accept 4 MiB.
+    /// A page ends as soon as its nodes reach this size. That keeps it below the 4 MiB that clients
+    /// accept.
     private static final int PAGE_BYTES = 1024 * 1024;
 
     private static final int EPHEMERALS_MAX = 100;
 
-    /// The token of a page is the name of its last node, or a slash and a sealed name.
+    /// Returns one page of the children of a node that the caller may read. The token for the next
+    /// page is normally the name of the last listed node. If the page ends because too many nodes
+    /// were scanned, the token is a slash followed by a sealed name.
     ///
-    /// @param secret seals the name of a node that the caller may not read
+    /// @param secret the key for sealing the name, which may belong to a node that the caller may
+    ///     not read
     ListZnodesResponse nodes(ListZnodesRequest request, TreeAccess access, Bytes secret) {
         String path = request.getPath();
         var parent = tree.find(path);

@@ -19,7 +19,7 @@ import io.althing.store.data.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Conversion between messages and the state machine's types of ZooKeeper's tree.
+/// Converts between the gRPC messages for znodes and the types of the state machine.
 final class ZnodeMessages {
     private ZnodeMessages() {}
 
@@ -112,7 +112,8 @@ final class ZnodeMessages {
                 stat.getPzxid());
     }
 
-    /// ZooKeeper shows twice this number less the present children, so that deletions count, too.
+    /// Returns how many children the node has ever had. ZooKeeper's `cversion` counts creations and
+    /// deletions, so it is twice this number minus the current number of children.
     private static int createdChildren(ZnodeStat stat) {
         return (stat.getCversion() + stat.getNumChildren()) >>> 1;
     }

@@ -5,7 +5,7 @@ import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.platform.search.NameSource;
 import io.althing.store.data.Bytes;
 
-/// The paths of znodes for the search.
+/// Provides the paths of znodes to the search for names.
 public final class ZnodeSearch {
     public static final NameSource SOURCE = new NameSource(
             "znode",
@@ -18,8 +18,8 @@ public final class ZnodeSearch {
         return new ZnodeTree(scope.keys(ZooKeeperModule.NUMBER));
     }
 
-    /// As in a list of children: the caller needs a role, and the ACLs of the node and of its
-    /// parent.
+    /// Returns whether the caller may see the path. As when listing children, the caller needs a
+    /// role that covers the path, and the ACLs of both the node and its parent must allow reading.
     private static boolean isVisible(NameSource.Scope scope, String path) {
         var access = TreeAccess.of(scope.store(), scope.caller());
         if (!access.hasRole(path)) {

@@ -37,10 +37,12 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// althing.v1.Znodes: the tree of ZooKeeper's clients, for operators. See [TreeAccess] for who may use it.
+/// Implements the gRPC service `althing.v1.Znodes`, with which operators read, change and import
+/// ZooKeeper's tree. [TreeAccess] describes who may access which nodes.
 public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
-    /// An ensemble begins a new epoch, in the upper half of the zxid, with each leader. It would need
-    /// an election per second for 34 years to come here.
+    /// An upper bound for the zxids of any imported tree. A ZooKeeper ensemble increments the upper
+    /// 32 bits of the zxid with each new leader. It would need one election per second for 34 years
+    /// to reach this value.
     private static final long GREATEST_IMPORTED_ZXID = 1L << 62;
 
     private final StateAccess<ZooKeeperRequest> state;
@@ -75,7 +77,7 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
     @Override
     public void list(ListZnodesRequest request, StreamObserver<ListZnodesResponse> call) {
         Caller caller = currentCaller();
-        // Whether a node exists is told only to a caller with a role for it, or for a node below it.
+        // Only a caller with a role for the node, or for a node below it, may learn whether the node exists.
         ReadPermission permission = (authorizer, _) -> AclCheck.hasRoleBelow(authorizer, caller, request.getPath())
                 ? null
                 : toRead(request.getPath()).check(authorizer, caller);
@@ -162,7 +164,8 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
         });
     }
 
-    /// Returns the node that a failure is about. If a new node cannot be found, its parent is missing.
+    /// Returns the path of the node that caused a failure. If a creation fails with `NO_NODE`, this
+    /// is the path of the missing parent.
     private static String path(ZooKeeperRequest request, ZooKeeperResponse.Failed failed) {
         int at = failed.operation();
         return switch (request) {

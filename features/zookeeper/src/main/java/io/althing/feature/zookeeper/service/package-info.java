@@ -1,4 +1,5 @@
-/// The native API of ZooKeeper's tree, and the deletion of containers and TTL nodes that are due.
+/// Implements the native gRPC API for ZooKeeper's tree, and deletes empty containers and expired
+/// TTL nodes.
 @NullMarked
 package io.althing.feature.zookeeper.service;
 

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Judges what a client may do with a node.
+/// Checks whether ZooKeeper's ACLs and the cluster's roles allow a client to access a node.
 public final class AclCheck {
     private static final String WORLD = "world";
     private static final String ANYONE = "anyone";
@@ -22,25 +22,31 @@ public final class AclCheck {
     private static final String SASL = "sasl";
     private static final String SUPER = "super";
 
-    /// Ends the identity of a user of the cluster. No hash is spelled like this.
+    /// The suffix that replaces the password hash in the `digest` identity of a cluster user. No
+    /// real hash looks like this. See [#ofUser].
     private static final String ANY_HASH = ":*";
 
-    /// A longer ACL would cost much at each access, and `auth` multiplies it by the identities of
-    /// the client.
+    /// The length of an ACL is limited because every access to the node checks its entries. The
+    /// limit also applies after each `auth` entry has been replaced by the identities of the
+    /// client.
     @Limit(of = "entries in the ACL of a ZooKeeper node")
     private static final int ENTRIES_MAX = 1_000;
 
-    /// To compare an entry with an identity may parse two addresses.
+    /// The cost, in steps of the work budget, of comparing one ACL entry with one identity. The
+    /// comparison may have to parse two IP addresses.
     private static final int ACL_MATCH_STEPS = 4;
 
     private AclCheck() {}
 
-    /// Returns the steps of a budget that [#isAllowed] takes at most.
+    /// Returns the maximum cost of [#isAllowed] for these arguments, in steps of the work budget.
     static long steps(List<AclEntry> acl, List<Identity> identities) {
         return (long) ACL_MATCH_STEPS * acl.size() * identities.size();
     }
 
-    /// @param permission one of the constants of [AclEntry]
+    /// Returns whether the ACL grants the permission to any of the identities. The superuser is
+    /// always allowed.
+    ///
+    /// @param permission one of the permission bits in [AclEntry], such as [AclEntry#READ]
     public static boolean isAllowed(List<AclEntry> acl, int permission, List<Identity> identities) {
         for (AclEntry entry : acl) {
             if ((entry.permissions() & permission) != 0 && matches(entry, identities)) {
@@ -50,16 +56,19 @@ public final class AclCheck {
         return isSuper(identities);
     }
 
-    /// Returns why the roles of a caller do not let it read a node; null if they do. A role covers a
-    /// node if it covers the key with its path, or all keys below it. So a role for the prefix `/app/`
-    /// covers `/app`, which clients with that namespace read and create, but not `/apple`.
+    /// Checks whether the caller's roles allow reading a node. Returns null if they do, and the
+    /// failure otherwise.
+    ///
+    /// A role covers a node if it covers the node's path, or all paths below it. For example, a
+    /// role for the prefix `/app/` covers `/app` but not `/apple`. Clients that use `/app` as their
+    /// namespace need this, because they read and create that node.
     public static @Nullable Failure checkRoleToRead(Authorizer authorizer, Caller caller, String path) {
         return authorizer.checkRead(caller, KeyRange.single(Bytes.utf8(path))) == null
                 ? null
                 : authorizer.checkRead(caller, keysBelow(path));
     }
 
-    /// Whether the roles of a caller let it read some path below this one.
+    /// Returns whether the caller's roles allow reading at least one path below this path.
     public static boolean hasRoleBelow(Authorizer authorizer, Caller caller, String path) {
         return authorizer.checkReadPartOf(caller, keysBelow(path)) == null;
     }
@@ -92,8 +101,9 @@ public final class AclCheck {
         return false;
     }
 
-    /// Returns the identity of a client whose password the cluster has checked. It matches each entry `digest` with
-    /// the name of the user, so that the unsalted hash of the password is neither in the log nor in an ACL.
+    /// Returns the identity of a client whose password the cluster has verified. This identity
+    /// matches every `digest` entry with the user's name, whatever its hash. Therefore the unsalted
+    /// hash of the password never has to be written to the log or to an ACL.
     public static Identity ofUser(String user) {
         return new Identity(DIGEST, user + ANY_HASH);
     }
@@ -102,7 +112,8 @@ public final class AclCheck {
         return identity.endsWith(ANY_HASH) && entry.regionMatches(0, identity, 0, identity.length() - 1);
     }
 
-    /// Returns an entry as a client sees it that may not change the ACL.
+    /// Returns the entry with the password hash of a `digest` id replaced by `x`. This form is
+    /// shown to clients that may not see the hash.
     public static AclEntry withoutHash(AclEntry entry) {
         int colon = entry.id().indexOf(':');
         return entry.scheme().equals(DIGEST) && colon >= 0
@@ -120,10 +131,10 @@ public final class AclCheck {
         return resolve(acl, identities);
     }
 
-    /// Returns the ACL as it is stored: without duplicates, and with the identities of the client in
-    /// place of `auth`.
+    /// Returns the ACL in the form in which it is stored: duplicates are removed, and each `auth`
+    /// entry is replaced by the identities of the client.
     ///
-    /// @return null if the ACL is invalid or too long
+    /// @return the resolved ACL, or null if the ACL is invalid or too long
     static @Nullable List<AclEntry> resolve(List<AclEntry> acl, List<Identity> identities) {
         if (acl.size() > ENTRIES_MAX) {
             return null;
@@ -152,7 +163,7 @@ public final class AclCheck {
             switch (identity.scheme()) {
                 case DIGEST, X509, SASL -> to.add(new AclEntry(permissions, identity.scheme(), identity.id()));
                 default -> {
-                    // An address proves nothing about the client.
+                    // Other schemes, such as `ip`, do not authenticate the client.
                 }
             }
         }

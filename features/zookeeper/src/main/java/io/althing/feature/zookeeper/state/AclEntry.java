@@ -1,10 +1,12 @@
 package io.althing.feature.zookeeper.state;
 
-/// What a group of clients may do with a node.
+/// One entry of a node's ACL. It grants permissions on the node to a group of clients.
 ///
-/// @param permissions sum of the constants here
-/// @param scheme an [Identity#scheme], `world`, or `auth` for the identities of the creator
-/// @param id which clients: `anyone` for `world`, an address or a network for `ip`
+/// @param permissions a bit mask of [#READ], [#WRITE], [#CREATE], [#DELETE] and [#ADMIN]
+/// @param scheme an [Identity#scheme], or `world` for all clients, or `auth` for the identities of
+///     the client that sets the ACL
+/// @param id the clients within the scheme, such as `anyone` for `world`, or an address or a
+///     network for `ip`
 public record AclEntry(int permissions, String scheme, String id) {
     public static final int READ = 1;
     public static final int WRITE = 2;

@@ -1,10 +1,13 @@
 package io.althing.feature.zookeeper.state;
 
-/// What is stored of a node about its children, apart from the node: it changes with each of them,
-/// and the data of the node may be large. A node that never had a child has no such record.
+/// The counters of a node's children. They are stored separately from the node, because they change
+/// with every created or deleted child, and the node's data may be large. A node that never had a
+/// child needs no stored counters.
 ///
-/// @param created how many children were ever created, and the number of the next sequential one
-/// @param pzxid the last change of the list of children
+/// @param created how many children were ever created; this is also the number of the next
+///     sequential child
+/// @param current how many children exist now
+/// @param pzxid the zxid of the last change of the list of children
 record ChildCounts(int created, int current, long pzxid) {
     ChildCounts afterCreation(long zxid) {
         return new ChildCounts(created + 1, current + 1, zxid);
@@ -14,7 +17,8 @@ record ChildCounts(int created, int current, long pzxid) {
         return new ChildCounts(created, current - 1, zxid);
     }
 
-    /// Each creation and each deletion counts.
+    /// Returns ZooKeeper's `cversion`: the number of creations plus the number of deletions of
+    /// children.
     int cversion() {
         return 2 * created - current;
     }

@@ -1,7 +1,8 @@
 package io.althing.feature.zookeeper.state;
 
-/// Who a client is, as one authentication scheme knows it. A connection has several of them.
+/// The identity of a client in one authentication scheme. A connection can have several identities.
 ///
 /// @param scheme `ip`, `digest`, `x509`, `sasl` or `super`
-/// @param id the address, `user:hash`, the subject of the certificate or the user
+/// @param id the address for `ip`, `user:hash` for `digest`, the subject of the certificate for
+///     `x509`, or the user name for `sasl`
 public record Identity(String scheme, String id) {}

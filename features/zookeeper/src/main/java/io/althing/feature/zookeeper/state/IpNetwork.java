@@ -2,7 +2,7 @@ package io.althing.feature.zookeeper.state;
 
 import java.net.InetAddress;
 
-/// Addresses and networks in ACLs, such as `10.0.0.0/8`.
+/// Parses and matches the IP addresses and networks in ACLs, such as `10.0.0.0/8`.
 final class IpNetwork {
     private static final byte[] NO_ADDRESS = {};
 
@@ -14,7 +14,8 @@ final class IpNetwork {
         return address.length > 0 && prefixBits(network, slash, address.length * Byte.SIZE) >= 0;
     }
 
-    /// @return whether both are valid and the address is in the network
+    /// Returns whether the client's address is in the network. Returns false if either is not
+    /// valid.
     static boolean contains(String network, String client) {
         int slash = network.indexOf('/');
         byte[] address = address(slash < 0 ? network : network.substring(0, slash));
@@ -32,7 +33,8 @@ final class IpNetwork {
         return true;
     }
 
-    /// @return -1 if it is not valid
+    /// Returns the length of the network's prefix in bits, or -1 if it is not valid. Without a
+    /// slash, the length is `max`.
     private static int prefixBits(String network, int slash, int max) {
         if (slash < 0) {
             return max;
@@ -44,11 +46,11 @@ final class IpNetwork {
         return bits <= max ? bits : -1;
     }
 
-    /// @return an empty array if it is not a complete numeric address
+    /// Parses a complete numeric IP address. Returns an empty array for any other text.
     private static byte[] address(String text) {
         boolean isComplete =
                 text.indexOf(':') >= 0 || text.chars().filter(c -> c == '.').count() == 3;
-        // A scope would be looked up among the interfaces of this member.
+        // Reject an IPv6 scope (`%eth0`): resolving it would depend on this member's network interfaces.
         if (!isComplete || text.indexOf('%') >= 0) {
             return NO_ADDRESS;
         }

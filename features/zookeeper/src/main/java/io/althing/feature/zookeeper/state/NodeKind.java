@@ -1,12 +1,13 @@
 package io.althing.feature.zookeeper.state;
 
-/// How long a node lives.
+/// The kind of a node, which determines when the node is deleted automatically.
 public enum NodeKind {
     PERSISTENT,
-    /// Deleted with its session.
+    /// The node is deleted when the session that created it ends.
     EPHEMERAL,
-    /// Deleted some time after its last child.
+    /// The node is deleted some time after its last child was deleted.
     CONTAINER,
-    /// Deleted once it has no child and did not change for a time.
+    /// The node is deleted once it has no children and its data has not changed for its time to
+    /// live.
     TTL
 }

@@ -4,11 +4,13 @@ import io.althing.store.data.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is stored of a node, except for its children.
+/// The stored form of a node. The counters of its children are stored separately, in [ChildCounts].
 ///
-/// @param ttlMillis of [NodeKind#TTL], else 0
-/// @param owner the session of an ephemeral node, else 0. The row is attached to its lease
-/// @param ownAcl empty for the ACL that allows everything, which most nodes have
+/// @param ttlMillis the time to live of a TTL node; 0 for all other kinds of node
+/// @param owner the session that owns an ephemeral node; 0 for all other kinds of node. The row is
+///     attached to the lease of that session
+/// @param ownAcl the node's ACL; empty stands for the ACL that allows everything to everyone, which
+///     most nodes have
 record NodeRecord(
         long czxid,
         long ctimeMillis,
@@ -18,14 +20,16 @@ record NodeRecord(
         int aversion,
         List<AclEntry> ownAcl,
         Content content) {
-    /// Longer data are in a row of their own, so that a check of an ACL or a version does not copy them.
+    /// The maximum size of data that is stored in the node's own row. Larger data has a separate
+    /// row, so that checking an ACL or a version does not copy it.
     static final int INLINE_BYTES_MAX = 2_048;
 
     private static final List<AclEntry> OPEN = List.of(AclEntry.ANYONE);
 
-    /// What a write of the data changes.
+    /// The fields of a node that change when its data is written.
     ///
-    /// @param inline null if the node has no data, or large data
+    /// @param inline the data; null if the node has no data, or if the data is stored in a separate
+    ///     row
     record Content(
             long mzxid,
             long mtimeMillis,
@@ -42,7 +46,8 @@ record NodeRecord(
         }
     }
 
-    /// Returns a reserved node that was never changed.
+    /// Returns the initial state of a reserved node, such as `/zookeeper`, which exists without
+    /// being stored.
     static NodeRecord reserved(String path) {
         boolean isConfig = path.equals(ZnodePaths.CONFIG);
         List<AclEntry> acl = isConfig ? List.of(new AclEntry(AclEntry.READ, "world", "anyone")) : List.of();

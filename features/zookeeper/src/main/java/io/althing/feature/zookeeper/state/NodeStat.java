@@ -1,16 +1,16 @@
 package io.althing.feature.zookeeper.state;
 
-/// What clients see of a node besides its data. All fields are as in ZooKeeper.
+/// The metadata of a node. All fields have the same meaning as in ZooKeeper's `Stat`.
 ///
-/// @param czxid the change that created the node
-/// @param mzxid the last change of its data
-/// @param ctimeMillis since 1970
-/// @param mtimeMillis since 1970
-/// @param version changes of the data
-/// @param cversion changes of the list of children
-/// @param aversion changes of the ACL
-/// @param ephemeralOwner the session; 0 if the node is not ephemeral
-/// @param pzxid the last change of the list of children
+/// @param czxid the zxid of the change that created the node
+/// @param mzxid the zxid of the last change of its data
+/// @param ctimeMillis the time of creation, in milliseconds since 1970
+/// @param mtimeMillis the time of the last change of its data, in milliseconds since 1970
+/// @param version the number of changes of the data
+/// @param cversion the number of changes of the list of children
+/// @param aversion the number of changes of the ACL
+/// @param ephemeralOwner the id of the session that owns the node; 0 if the node is not ephemeral
+/// @param pzxid the zxid of the last change of the list of children
 public record NodeStat(
         long czxid,
         long mzxid,

@@ -7,10 +7,13 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Limits of subtrees, as `setquota` of ZooKeeper's command line stores them: the quota of `/a` is in
-/// the data of `/zookeeper/quota/a/zookeeper_limits`, and what the subtree takes is in
-/// `zookeeper_stats` beside it. The nearest quota above a node applies, and only hard limits refuse
-/// changes. Without quotas, each method costs one read.
+/// Enforces the quotas of subtrees and tracks their usage. Quotas are stored in the way that
+/// `setquota` of ZooKeeper's command line stores them. The quota of `/a` is the data of
+/// `/zookeeper/quota/a/zookeeper_limits`, and its usage is the data of
+/// `/zookeeper/quota/a/zookeeper_stats`.
+///
+/// The nearest quota at or above a node applies. Only hard limits reject changes. If no quota was
+/// ever set, checking or recording a change costs one read.
 final class Quotas {
     private static final String LIMITS = "/zookeeper_limits";
     private static final String STATS = "/zookeeper_stats";
@@ -24,7 +27,8 @@ final class Quotas {
         }
     }
 
-    /// What [#addTogether] has still to record, by subtree; null outside of it.
+    /// The changes of usage, by subtree, that [#addTogether] has collected but not written yet.
+    /// Null while that method is not running.
     private @Nullable TreeMap<String, Usage> collected;
 
     Quotas(Workspace keys, ZnodeTree tree) {
@@ -32,6 +36,8 @@ final class Quotas {
         this.tree = tree;
     }
 
+    /// Checks that a change stays within the hard limits of the quota that applies to the path.
+    ///
     /// @throws TreeWriter.RefusedException if the change would exceed a hard limit
     void check(String path, long addedBytes, long addedNodes) {
         String subtree = subtreeOf(path, addedBytes, addedNodes);
@@ -50,7 +56,7 @@ final class Quotas {
         return limit < 0 || added == 0 || current + added <= limit;
     }
 
-    /// Records a change that was made.
+    /// Adds a completed change to the usage of the quota that applies to the path.
     void add(String path, long addedBytes, long addedNodes) {
         if (addedNodes > 0 && path.startsWith(ZnodePaths.QUOTA + "/") && path.endsWith(STATS)) {
             measure(path);
@@ -63,7 +69,8 @@ final class Quotas {
         }
     }
 
-    /// Runs changes that check no quota, and writes the usage of each subtree once for all of them.
+    /// Runs `changes`, and then writes the usage of each affected subtree once. The changes must
+    /// not check quotas, because the stored usage is out of date while they run.
     void addTogether(Runnable changes) {
         var bySubtree = new TreeMap<String, Usage>();
         collected = bySubtree;
@@ -77,7 +84,7 @@ final class Quotas {
         write(subtree + STATS, field(stats, "count") + added.nodes, field(stats, "bytes") + added.bytes);
     }
 
-    /// Counts what a subtree takes when its quota is set.
+    /// Computes and stores the current usage of a subtree. This is done when its quota is created.
     private void measure(String statsPath) {
         String root = statsPath.substring(ZnodePaths.QUOTA.length(), statsPath.length() - STATS.length());
         var node = root.isEmpty() ? null : tree.node(root);
@@ -90,10 +97,11 @@ final class Quotas {
         write(statsPath, count, bytes);
     }
 
-    /// Changes only the data: it is no change that a client made.
+    /// Writes the usage into the data of a `zookeeper_stats` node. The node's version and zxid stay
+    /// the same, because no client made this change.
     private void write(String path, long count, long bytes) {
         var node = tree.node(path);
-        // An ephemeral node whose session is ending is about to be deleted.
+        // Skip an ephemeral node whose session is ending: it is about to be deleted.
         if (node != null && (node.owner() == 0 || keys.hasLease(node.owner()))) {
             var data = Bytes.utf8("count=" + count + ",bytes=" + bytes);
             var old = node.content();
@@ -103,14 +111,15 @@ final class Quotas {
         }
     }
 
-    /// Returns the node that has the limits for a path as a child; null if there are none, or if the
-    /// change takes no space.
+    /// Returns the node below `/zookeeper/quota` that holds the quota for a path, such as
+    /// `/zookeeper/quota/a`. Returns null if no quota applies, or if the change affects neither the
+    /// size nor the number of nodes.
     private @Nullable String subtreeOf(String path, long addedBytes, long addedNodes) {
         boolean isSameSize = addedBytes == 0 && addedNodes == 0;
         if (isSameSize || !TreeTables.CHILD_COUNTS.contains(keys, ZnodePaths.QUOTA)) {
             return null;
         }
-        // From the root down, so that a deep path without a quota costs no more than a short one.
+        // Search from the root down, so that a deep path without a quota costs no more than a short one.
         String nearest = null;
         for (int end = 0; end < path.length(); ) {
             int slash = path.indexOf('/', end + 1);
@@ -133,7 +142,8 @@ final class Quotas {
         return data == null ? "" : data.toString();
     }
 
-    /// Reads a number of a text such as `count=5,bytes=100=;countHardLimit=10`; -1 for none.
+    /// Returns the value of the named field in a text such as
+    /// `count=5,bytes=100=;countHardLimit=10`, or -1 if the field is missing.
     private static long field(String text, String name) {
         for (String field : text.split("[,;]", -1)) {
             String[] parts = field.split("=", -1);

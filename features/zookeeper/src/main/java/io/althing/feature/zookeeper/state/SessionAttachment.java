@@ -1,10 +1,11 @@
 package io.althing.feature.zookeeper.state;
 
-/// A session and the connection that it is attached to.
+/// Identifies a session together with one of its connections.
 ///
-/// @param session its id, which is that of its lease
-/// @param attachment counts the connections of the session; only the last one may send requests
+/// @param session the id of the session, which is also the id of its lease
+/// @param attachment the number of the connection, which increases each time the client reconnects;
+///     only the latest connection may send requests
 public record SessionAttachment(long session, long attachment) {
-    /// For requests of operators, which belong to no session.
+    /// The placeholder for requests that belong to no session, such as the requests of operators.
     public static final SessionAttachment NONE = new SessionAttachment(0, 0);
 }

@@ -1,7 +1,7 @@
 package io.althing.feature.zookeeper.state;
 
-/// A change of a node that watches can be told about. The changed list of children of its parent is
-/// implied by a creation and by a deletion.
+/// A change of one node, used to notify watches. There is no separate event for a changed list of
+/// children: a creation or deletion implies it for the parent.
 public record TreeEvent(Type type, String path) {
     public enum Type {
         CREATED,

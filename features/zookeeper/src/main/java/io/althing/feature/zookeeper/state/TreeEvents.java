@@ -5,13 +5,13 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import java.util.List;
 
-/// The changes of one revision, in the order in which they were made. The state machine writes them
-/// to [#KEY] with each change of the tree, so a watch of this key receives all of them.
+/// All changes of the tree in one revision, in the order in which they were made. The state machine
+/// writes them to [#KEY] whenever the tree changes, so a watch of that key receives every change.
 ///
-/// @param zxid of these changes
-/// @param events empty if only an ACL changed
+/// @param zxid the zxid of these changes
+/// @param events the changes; empty if only an ACL changed
 public record TreeEvents(long zxid, List<TreeEvent> events) {
-    /// In the keyspace of the module.
+    /// The key, in the keyspace of [ZooKeeperModule], that holds the events of the latest change.
     public static final Bytes KEY = TreeTables.LAST_EVENTS.bytesOf(Empty.VALUE);
 
     public static final TreeEvents NONE = new TreeEvents(0, List.of());
@@ -20,7 +20,7 @@ public record TreeEvents(long zxid, List<TreeEvent> events) {
         events = List.copyOf(events);
     }
 
-    /// Returns the events in a version of [#KEY].
+    /// Decodes the events from one stored version of [#KEY].
     public static TreeEvents of(KeyValue pair) {
         return TreeTables.LAST_EVENTS.rowOf(pair).value();
     }

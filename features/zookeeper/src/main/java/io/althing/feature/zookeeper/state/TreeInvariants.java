@@ -4,7 +4,7 @@ import io.althing.feature.zookeeper.state.TreeTables.DueNode;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
 
-/// What must hold between the rows of the module. For tests.
+/// Checks that the rows of [ZooKeeperModule] are consistent with each other. Tests use it.
 final class TreeInvariants {
     private final KeyspaceView keys;
     private final ZnodeTree tree;

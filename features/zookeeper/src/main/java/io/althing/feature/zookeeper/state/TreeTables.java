@@ -9,11 +9,13 @@ import java.util.List;
 
 /// The tables of [ZooKeeperModule].
 final class TreeTables {
-    /// The key of a node. The children of a node are one range, without the nodes below them.
+    /// The key of a node's row. With this key, the direct children of a node form one range that
+    /// contains no deeper nodes.
     ///
-    /// @param parent the path before the last slash
+    /// @param parent the part of the path before the last slash
     record NodeKey(String parent, String name) {
-        /// The parent of reserved nodes, which have a row only once they were changed, and of relative paths.
+        /// The artificial parent in the keys of reserved nodes and of relative paths. A reserved
+        /// node has a row only after it has been changed.
         private static final String OUTSIDE = "outside";
 
         static NodeKey of(String path) {
@@ -28,24 +30,25 @@ final class TreeTables {
         }
     }
 
-    /// A container or a TTL node that is to be deleted after a time.
+    /// Schedules the deletion of a container or TTL node for the time `dueMillis`.
     record DueNode(long dueMillis, String path) implements Timer {}
 
     static final Table<NodeKey, NodeRecord> NODES = Table.of(1, "nodes", NodeKey.class, NodeRecord.class);
 
-    /// By path: see [NodeRecord#INLINE_BYTES_MAX].
+    /// The data of nodes that is larger than [NodeRecord#INLINE_BYTES_MAX], keyed by path.
     static final Table<String, Bytes> LARGE_DATA = Table.of(2, "large data", String.class, Bytes.class);
 
-    /// By path.
+    /// The counters of each node's children, keyed by the node's path.
     static final Table<String, ChildCounts> CHILD_COUNTS = Table.of(3, "child counts", String.class, ChildCounts.class);
 
     static final Table<Long, SessionRecord> SESSIONS = Table.of(4, "sessions", Long.class, SessionRecord.class);
     static final Table<DueNode, Empty> DUE_NODES = Table.ofKeys(5, "due nodes", DueNode.class);
 
-    /// One row, which each change of the tree replaces.
+    /// Has one row with the events of the latest change of the tree. Each change replaces the row.
     static final Table<Empty, TreeEvents> LAST_EVENTS = Table.of(6, "last events", Empty.class, TreeEvents.class);
 
-    /// By how much a zxid is greater than its revision. Only an imported tree has this row.
+    /// Has one row with the number that is added to a revision to get its zxid. The row exists only
+    /// after a tree has been imported.
     static final Table<Empty, Long> ZXID_OFFSET = Table.of(7, "zxid offset", Empty.class, Long.class);
 
     static final List<Table<?, ?>> ALL =
@@ -53,12 +56,13 @@ final class TreeTables {
 
     private TreeTables() {}
 
-    /// Returns the children of a node that are not reserved.
+    /// Returns the rows of a node's direct children, except for reserved nodes.
     static Slice<NodeKey, NodeRecord> children(String path) {
         return NODES.where(asParent(path));
     }
 
-    /// Returns all nodes below the children of a node that are not reserved.
+    /// Returns the rows of all nodes that are two or more levels below a node, except for reserved
+    /// nodes.
     static Slice<NodeKey, NodeRecord> grandchildren(String path) {
         return NODES.startingWith(asParent(path) + "/");
     }

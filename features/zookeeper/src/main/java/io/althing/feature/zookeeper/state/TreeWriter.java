@@ -15,23 +15,26 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the tree within one request. Each operation makes all its checks, in ZooKeeper's order,
-/// before it changes anything.
+/// Applies the changes of one request to the tree. Each operation performs its checks before it
+/// changes anything. The checks are in the same order as in ZooKeeper, so clients receive the same
+/// errors.
 final class TreeWriter {
     @Limit(of = "time to live of a node", unit = Limit.Unit.MILLISECONDS)
     private static final long TTL_MILLIS_MAX = (1L << 40) - 1;
 
-    /// Limits what one request writes. Each change writes the node again with its ACL and its data,
-    /// so a short transaction could otherwise need more memory than any member has.
+    /// The maximum number of bytes that one request writes. Each change of a node writes its ACL
+    /// and its data again, so without this limit a short transaction could exhaust a member's
+    /// memory.
     @Limit(of = "data and ACLs that one ZooKeeper transaction writes", unit = Limit.Unit.BYTES)
     private static final long WRITTEN_BYTES_MAX = 16 << 20;
 
     private static final int DUE_NODES_MAX = 1_000;
 
-    /// No further node that is due is deleted once the paths have so many characters.
+    /// One request stops deleting due nodes once the deleted paths have this many characters in
+    /// total.
     private static final int DUE_CHARACTERS_MAX = 64 << 10;
 
-    /// For [#dueMillis].
+    /// The result of [#dueMillis] for a node that is not scheduled for deletion.
     static final long NEVER = -1;
 
     private final Workspace keys;
@@ -51,8 +54,9 @@ final class TreeWriter {
         this.zxid = tree.zxidOffset() + keys.nextRevision();
     }
 
-    /// Returns a writer whose changes, and all later ones, get a greater zxid than an imported tree has.
-    /// So the clients of that tree never see a smaller one than before.
+    /// Returns a writer for the start of an import. Its changes, and all later changes, get zxids
+    /// greater than `lastZxid`. Therefore the clients of the imported tree never see the zxid
+    /// decrease.
     static TreeWriter after(long lastZxid, Workspace keys) {
         boolean isLater = lastZxid > new ZnodeTree(keys).zxidOffset();
         if (isLater) {
@@ -63,23 +67,25 @@ final class TreeWriter {
         return writer;
     }
 
-    /// Writes the events of all operations, if the tree has changed.
+    /// Finishes the request: if the tree has changed, writes the events of all operations.
     ///
-    /// @return the zxid of the last change
+    /// @return the zxid of the latest change of the tree
     long end() {
         if (!hasChanges) {
             return tree.zxid();
         }
         var last = TreeTables.LAST_EVENTS.row(keys, Empty.VALUE);
         if (last != null && last.modRevision() == keys.nextRevision()) {
-            // Another request of the same batch has changed the tree, or a lease ended with it.
+            // An earlier request of the same batch, or an ended lease, has changed the tree in this revision.
             events.addAll(0, last.value().events());
         }
         TreeTables.LAST_EVENTS.put(keys, Empty.VALUE, new TreeEvents(zxid, events));
         return zxid;
     }
 
-    /// @throws RefusedException if the operation fails; it has not changed anything
+    /// Executes one operation for a client with the given session and identities.
+    ///
+    /// @throws RefusedException if the operation fails; the operation has then changed nothing
     ZooKeeperResponse.OperationResult execute(TreeOperation operation, long session, List<Identity> identities) {
         return switch (operation) {
             case TreeOperation.Create create -> create(create, session, identities);
@@ -186,7 +192,8 @@ final class TreeWriter {
 
     /// Deletes the ephemeral nodes of a session that ends.
     void deleteEphemerals(long session) {
-        // This cannot be refused, so the work for a node must not grow with the ACLs of other nodes.
+        // The end of a session cannot be rejected as too expensive, so the work for each node must not depend on
+        // the size of its parent's ACL.
         var parents = new TreeMap<String, NodeRecord>();
         quotas.addTogether(() -> tree.ephemerals(session).forEach(path -> {
             String parentPath = parent(path);
@@ -197,7 +204,7 @@ final class TreeWriter {
         }));
     }
 
-    /// Deletes container and TTL nodes that are due, and returns their paths.
+    /// Deletes a limited number of empty containers and expired TTL nodes, and returns their paths.
     List<String> deleteDue() {
         var deleted = new ArrayList<String>();
         int characters = 0;
@@ -220,9 +227,10 @@ final class TreeWriter {
         remove(path, node, tree.childCounts(path, node), parentPath, existing(parentPath));
     }
 
-    /// Deletes nodes, leaves first, but not those of `/zookeeper`.
+    /// Deletes up to `limit` nodes of the tree, children before their parents. `/zookeeper` and the
+    /// nodes below it are kept.
     ///
-    /// @return the paths of at most `limit` nodes that were deleted
+    /// @return the paths of the deleted nodes
     List<String> clear(int limit) {
         var deleted = new ArrayList<String>();
         while (deleted.size() < limit && (deleted.isEmpty() || !keys.budget().isSpent())) {
@@ -244,9 +252,11 @@ final class TreeWriter {
         return first == null ? null : first.key().path();
     }
 
-    /// Creates or replaces a node as it was in another tree.
+    /// Creates or replaces an imported node, keeping the zxids, times and versions that it had in
+    /// the source tree.
     ///
-    /// @throws RefusedException if it has no parent yet, or is newer than the import allows
+    /// @throws RefusedException if the parent does not exist yet, or if a zxid of the node is not
+    ///     lower than the zxid of this change
     ZooKeeperResponse.OperationResult restore(ZooKeeperRequest.ImportedNode imported) {
         String path = validPath(imported.path());
         long latest = Math.max(Math.max(imported.czxid(), imported.mzxid()), imported.pzxid());
@@ -272,10 +282,10 @@ final class TreeWriter {
         return new ZooKeeperResponse.OperationResult(path, node.stat(newChildren));
     }
 
-    /// Deletes a node that does not exist in another tree any more. The Stat of its parent is imported,
-    /// too, so it does not change here.
+    /// Deletes an imported node that no longer exists in the source tree. The parent keeps its
+    /// `pzxid`, because the parent's metadata is imported separately.
     ///
-    /// @throws RefusedException if it has children
+    /// @throws RefusedException if the node has children or is reserved
     ZooKeeperResponse.OperationResult deleteImported(String path) {
         var node = tree.node(path);
         if (node != null) {
@@ -292,7 +302,8 @@ final class TreeWriter {
         return new ZooKeeperResponse.OperationResult(path, null);
     }
 
-    /// Fails only after other operations of the same transaction, which is then taken back.
+    /// Writes the row of a node, and enforces [#WRITTEN_BYTES_MAX]. The limit can be exceeded only
+    /// after earlier operations of the same transaction, which is then rolled back.
     private void put(String path, NodeRecord node) {
         writtenBytes += node.dataLength();
         node.ownAcl()
@@ -317,8 +328,9 @@ final class TreeWriter {
         schedule(path, dueMillis(node, before), dueMillis(node, after));
     }
 
-    /// When a container or TTL node is to be deleted if it does not change any more. A container that
-    /// never had a child stays: its creator is about to add the first one.
+    /// Returns the time at which a container or TTL node is to be deleted if it does not change
+    /// again, or [#NEVER]. A container that never had a child is not deleted, because its creator
+    /// is about to add the first child.
     static long dueMillis(NodeRecord node, ChildCounts childCounts) {
         if (childCounts.current() > 0) {
             return NEVER;
@@ -342,7 +354,8 @@ final class TreeWriter {
         }
     }
 
-    /// The syntax of the last name is not checked yet: ZooKeeper looks for the parent before.
+    /// Returns the path of the parent. It does not validate the last name in the path, because
+    /// ZooKeeper looks up the parent before it validates that name.
     private static String parent(String path) {
         int slash = path.lastIndexOf('/');
         require(slash >= 0 && path.indexOf('\0') < 0, ZooKeeperError.BAD_ARGUMENTS);
@@ -367,7 +380,8 @@ final class TreeWriter {
         require(AclCheck.isAllowed(node.acl(), permission, identities), ZooKeeperError.NO_AUTH);
     }
 
-    /// Skips -1, which clients could not expect: it matches every version.
+    /// Checks that the version is the expected one, and returns the next version. The version -1 is
+    /// skipped, because as an expected version it means "any version".
     private static int nextVersion(int version, int expected) {
         require(expected == TreeOperation.ANY_VERSION || expected == version, ZooKeeperError.BAD_VERSION);
         return version + 1 == TreeOperation.ANY_VERSION ? 0 : version + 1;
@@ -379,7 +393,7 @@ final class TreeWriter {
         }
     }
 
-    /// An operation fails.
+    /// Thrown when an operation fails with one of ZooKeeper's errors.
     static final class RefusedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

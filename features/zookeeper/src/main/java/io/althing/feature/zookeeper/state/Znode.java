@@ -6,6 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A node as clients read it.
 ///
-/// @param data null is not the same as empty
-/// @param ttlMillis of [NodeKind#TTL], else 0
+/// @param data the node's data; null and empty data are different values
+/// @param ttlMillis the time to live of a TTL node; 0 for all other kinds of node
 public record Znode(@Nullable Bytes data, List<AclEntry> acl, NodeKind kind, long ttlMillis, NodeStat stat) {}

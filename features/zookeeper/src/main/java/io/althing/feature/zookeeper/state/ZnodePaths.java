@@ -12,7 +12,8 @@ final class ZnodePaths {
 
     private ZnodePaths() {}
 
-    /// Whether a node exists from the start and cannot be deleted.
+    /// Returns whether the path is that of a reserved node, which always exists and cannot be
+    /// deleted.
     static boolean isReserved(String path) {
         return switch (path) {
             case ROOT, ZOOKEEPER, QUOTA, CONFIG -> true;
@@ -20,7 +21,7 @@ final class ZnodePaths {
         };
     }
 
-    /// Names of the reserved nodes below a node.
+    /// Returns the names of the node's children that are reserved nodes.
     static List<String> reservedChildren(String path) {
         return switch (path) {
             case ROOT -> List.of("zookeeper");
@@ -29,8 +30,9 @@ final class ZnodePaths {
         };
     }
 
-    /// Whether a path has a valid syntax: absolute, without empty and relative names, and without
-    /// control characters and others that ZooKeeper refuses.
+    /// Returns whether ZooKeeper accepts the syntax of a path. The path must be absolute, and no
+    /// name in it may be empty, `.` or `..`. Control characters and some other Unicode ranges are
+    /// not allowed.
     static boolean isValidPath(String path) {
         if (!path.startsWith(ROOT)) {
             return false;
@@ -59,7 +61,8 @@ final class ZnodePaths {
         return next < 0x20 || next >= 0x7F && next < 0xA0 || next >= 0xD800 && next <= 0xF8FF || next >= 0xFFF0;
     }
 
-    /// Ten digits with leading zeros. After an overflow the first one is a minus sign.
+    /// Formats the suffix of a sequential node as ten digits with leading zeros. After the counter
+    /// has overflowed, the suffix begins with a minus sign.
     static String sequenceNumber(int number) {
         String digits = Long.toString(Math.abs((long) number));
         String sign = number < 0 ? "-" : "";

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the tree in one state of the store. Does not check ACLs: see [AclCheck].
 public final class ZnodeTree {
-    /// @param token for the next page; empty after the last one
+    /// One page of the list of sessions.
+    ///
+    /// @param token the token that requests the next page; empty on the last page
     public record SessionPage(List<ZooKeeperSession> sessions, String token) {}
 
     private final KeyspaceView keys;
@@ -25,8 +27,8 @@ public final class ZnodeTree {
         this.keys = keys;
     }
 
-    /// Returns the zxid of the last change of the tree. The events of that change can be many, so they
-    /// are not decoded.
+    /// Returns the zxid of the latest change of the tree, or 0 if there was none. It does not
+    /// decode the events of that change, which can be many.
     public long zxid() {
         var last = TreeTables.LAST_EVENTS.row(keys, Empty.VALUE);
         return last == null ? 0 : last.modRevision() + zxidOffset();
@@ -72,12 +74,13 @@ public final class ZnodeTree {
                 : new ChildCounts(0, ZnodePaths.reservedChildren(path).size(), node.czxid());
     }
 
-    /// Returns names, not paths, in order. Costs nothing for grandchildren.
+    /// Returns the sorted names (not paths) of a node's children. The cost does not depend on the
+    /// number of deeper nodes.
     public List<String> children(String path) {
         return childrenAfter(path, "").toList();
     }
 
-    /// Returns the names of the children that follow a name, in order.
+    /// Returns the sorted names of a node's children that sort after `name`.
     public Stream<String> childrenAfter(String path, String name) {
         var rows = TreeTables.children(path).after(TreeTables.asParent(path), name);
         Stream<String> names = rows.scan(keys).map(row -> row.key().name());
@@ -114,8 +117,9 @@ public final class ZnodeTree {
         return row == null ? null : session(row);
     }
 
-    /// Returns the paths of all nodes but the root and the reserved ones for an empty text. For the
-    /// beginning of a path, it returns those that begin so and have no further slash.
+    /// Returns the paths that complete a prefix, for the search. An empty prefix returns the paths
+    /// of all nodes. Any other prefix returns the paths that begin with it and have no further
+    /// slash. The root and the other reserved nodes are never returned.
     public Stream<String> paths(String prefix) {
         int slash = prefix.lastIndexOf('/');
         if (slash < 0 && !prefix.isEmpty()) {
@@ -138,7 +142,9 @@ public final class ZnodeTree {
         return SESSIONS.all().scan(keys).map(ZnodeTree::session).toList();
     }
 
-    /// @param token from the page before; empty for the first one
+    /// Returns one page of at most `limit` sessions.
+    ///
+    /// @param token the token of the previous page; empty for the first page
     public SessionPage sessions(String token, int limit) {
         var page = SESSIONS.all().afterToken(keys, token).page(keys, limit, _ -> true);
         return new SessionPage(page.rows().stream().map(ZnodeTree::session).toList(), page.token());
@@ -150,7 +156,8 @@ public final class ZnodeTree {
                 new SessionAttachment(row.key(), record.attachment()), record.timeoutMillis(), record.client());
     }
 
-    /// Returns at most `limit` container and TTL nodes that are due at this time.
+    /// Returns the paths of at most `limit` container and TTL nodes that are due for deletion at
+    /// the given time.
     public List<String> dueNodes(long timeMillis, int limit) {
         return TreeTables.DUE_NODES.all().before(timeMillis).keys(keys, limit).stream()
                 .map(DueNode::path)

@@ -1,12 +1,13 @@
 package io.althing.feature.zookeeper.state;
 
-/// Why a request is refused, with ZooKeeper's error codes.
+/// The reasons why a request fails, with ZooKeeper's error codes.
 public enum ZooKeeperError {
-    /// In a transaction: an operation before this one succeeded, or one after it, and another failed.
+    /// No error. In the response to a failed transaction, it marks an operation that did not fail
+    /// itself but was rolled back.
     OK(0),
-    /// A defect of the server; nothing has changed.
+    /// The request failed because of a defect in the server. Nothing has changed.
     SYSTEM_ERROR(-1),
-    /// In a transaction: an operation before this one failed.
+    /// The operation of a transaction was not executed, because an earlier operation failed.
     RUNTIME_INCONSISTENCY(-2),
     UNIMPLEMENTED(-6),
     BAD_ARGUMENTS(-8),
@@ -20,7 +21,7 @@ public enum ZooKeeperError {
     INVALID_ACL(-114),
     SESSION_MOVED(-118),
     QUOTA_EXCEEDED(-125),
-    /// The request was not executed, and can be repeated.
+    /// The request was not executed, and the client can retry it.
     THROTTLED(-127);
 
     private final int code;
@@ -29,7 +30,7 @@ public enum ZooKeeperError {
         this.code = code;
     }
 
-    /// The number in responses.
+    /// Returns the error code that is sent to ZooKeeper's clients.
     public int code() {
         return code;
     }

@@ -23,14 +23,16 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
     /// ZooKeeper's usual `tickTime`.
     private static final long TICK_MILLIS = 2_000;
 
-    /// Bounds the work and the events of one request.
+    /// The maximum number of nodes that one `BeginImport` request deletes. It bounds the work and
+    /// the number of events of the request.
     private static final int CLEARED_MAX = 10_000;
 
     private ZooKeeperModule() {
         super(NUMBER, "zookeeper", ZooKeeperRequest.class, TreeTables.ALL);
     }
 
-    /// Each request reads several small values. ZooKeeper keeps its tree in memory, too.
+    /// Keeps the whole keyspace in memory, because each request reads several small values.
+    /// ZooKeeper also keeps its tree in memory.
     @Override
     public KeyspaceOptions keyspaceOptions() {
         return KeyspaceOptions.RESIDENT;
@@ -74,9 +76,13 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
         };
     }
 
-    /// Longer than the timeout, which counts from the last request. Members renew leases up to a
-    /// second later, and not at all if they fail before. ZooKeeper is late by up to a tick, too, and
-    /// by no more: clients that replace a failed one wait for its ephemeral nodes that long.
+    /// Returns the TTL of a session's lease: the session timeout plus a margin of half the timeout,
+    /// but at most one tick.
+    ///
+    /// The margin is needed because the timeout counts from the client's last request, while a
+    /// member renews the lease up to a second later, or not at all if it fails first. The margin is
+    /// at most one tick, as in ZooKeeper, because a client that replaces a failed client must wait
+    /// until the old ephemeral nodes are deleted.
     private static Duration leaseTtl(Duration sessionTimeout) {
         return sessionTimeout.plusMillis(Math.min(sessionTimeout.toMillis() / 2, TICK_MILLIS));
     }
@@ -110,7 +116,8 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
         ZooKeeperResponse.OperationResult execute(TreeWriter tree, T operation);
     }
 
-    /// Executes all operations, or none.
+    /// Executes the operations in order. If one fails, returns a refusal, so that none of them
+    /// takes effect.
     private static <T> ZooKeeperResponse executeAll(List<T> operations, Step<T> step, TreeWriter tree) {
         var results = new ArrayList<ZooKeeperResponse.OperationResult>(operations.size());
         try {
@@ -143,7 +150,8 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
         }
     }
 
-    /// The name of a node is its path: see [AclCheck#checkRoleToRead].
+    /// Returns the permissions that a request needs. Permissions refer to a node by its path: see
+    /// [AclCheck#checkRoleToRead].
     @Override
     protected List<RangePermission> permissionsOf(ZooKeeperRequest request, KeyspaceView keys) {
         return switch (request) {
@@ -158,7 +166,8 @@ public final class ZooKeeperModule extends TypedStateMachine<ZooKeeperRequest> {
         };
     }
 
-    /// A client can connect and delete while there is no space.
+    /// Classifies creating, attaching and closing sessions as liveness work. All other requests are
+    /// ordinary work.
     @Override
     protected WorkClass workClassOf(ZooKeeperRequest request) {
         return switch (request) {

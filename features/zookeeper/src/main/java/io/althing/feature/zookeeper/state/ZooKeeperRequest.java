@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 
 /// A request to [ZooKeeperModule]. Each is one command of the log and has one [ZooKeeperResponse].
 public sealed interface ZooKeeperRequest {
-    /// The command that carries this request.
+    /// Returns the log command that carries this request.
     default Command.ModuleRequest command() {
         return ZooKeeperModule.MACHINE.command(this);
     }
 
-    /// Creates a session. It is a lease with the same id, to be renewed like any other.
+    /// Creates a session and a lease with the same id. Renewing the lease keeps the session alive.
     ///
-    /// @param password 16 random bytes; a client needs them to attach to the session again
-    /// @param client address, for operators
+    /// @param password 16 random bytes, which the client needs to attach to the session again
+    /// @param client the client's address, which is shown to operators
     record CreateSession(Duration timeout, Bytes password, String client) implements ZooKeeperRequest, Validated {
         @Override
         public void validate() {
@@ -27,18 +27,20 @@ public sealed interface ZooKeeperRequest {
         }
     }
 
-    /// Moves a session to another connection. Requests through the one before are refused from then
-    /// on.
+    /// Moves a session to a new connection. From then on, requests on the previous connection are
+    /// rejected.
     record AttachSession(long session, Bytes password, String client) implements ZooKeeperRequest {}
 
     /// Ends a session and deletes its ephemeral nodes.
     record CloseSession(SessionAttachment session) implements ZooKeeperRequest {}
 
-    /// Executes one operation, or several as a transaction: all or none of them.
+    /// Executes one operation, or several operations as a transaction. Either all of them take
+    /// effect, or none.
     ///
-    /// @param session may be [SessionAttachment#NONE], but not to create ephemeral nodes
-    /// @param identities of the client, judged by the ACLs
-    /// @param isTransaction whether the response has a result for each operation
+    /// @param session the client's session; may be [SessionAttachment#NONE] unless an ephemeral
+    ///     node is created
+    /// @param identities the client's identities, which are checked against the ACLs
+    /// @param isTransaction whether the client expects a result for each operation
     record Write(
             SessionAttachment session, List<Identity> identities, boolean isTransaction, List<TreeOperation> operations)
             implements ZooKeeperRequest {
@@ -48,13 +50,14 @@ public sealed interface ZooKeeperRequest {
         }
     }
 
-    /// Begins the import of a tree: deletes up to 10,000 nodes, but not those of `/zookeeper`. To be
-    /// repeated until the response has no results, which are the deleted nodes.
+    /// Prepares the import of a tree by deleting up to 10,000 existing nodes. `/zookeeper` and the
+    /// nodes below it are kept. The results in the response are the deleted nodes. Repeat the
+    /// request until the response has no results.
     ///
-    /// @param lastZxid of that tree; all later changes have a greater one
+    /// @param lastZxid the highest zxid of the imported tree; all later changes get a greater zxid
     /// @param source where the tree comes from, for the audit log
     record BeginImport(long lastZxid, String source) implements ZooKeeperRequest, Validated {
-        /// Later changes get greater zxids, which must not overflow.
+        /// Rejects a `lastZxid` that is so large that the zxids of later changes could overflow.
         @Override
         public void validate() {
             if (lastZxid > 1L << 62) {
@@ -64,25 +67,29 @@ public sealed interface ZooKeeperRequest {
         }
     }
 
-    /// Creates or replaces nodes as they were in another tree. Fails if a parent does not exist yet.
+    /// Creates or replaces nodes with the data and metadata that they have in the source tree.
+    /// Fails if a parent does not exist yet.
     record ImportNodes(List<ImportedNode> nodes) implements ZooKeeperRequest {
         public ImportNodes {
             nodes = List.copyOf(nodes);
         }
     }
 
-    /// Deletes nodes that the other tree does not have any more, children before their parents. Ignores
-    /// missing ones. The Stat of a parent stays as it was imported.
+    /// Deletes imported nodes that no longer exist in the source tree. Children must be listed
+    /// before their parents. Nodes that do not exist are ignored. The parents keep their imported
+    /// `pzxid`.
     record DeleteImported(List<String> paths) implements ZooKeeperRequest {
         public DeleteImported {
             paths = List.copyOf(paths);
         }
     }
 
-    /// A node that is not ephemeral, with all that ZooKeeper stores of it.
+    /// A node to import, with everything that ZooKeeper stores for it. Ephemeral nodes cannot be
+    /// imported.
     ///
-    /// @param ttlMillis of [NodeKind#TTL], else 0
-    /// @param createdChildren how many children were ever created, which ZooKeeper stores as cversion
+    /// @param ttlMillis the time to live of a TTL node; 0 for all other kinds of node
+    /// @param createdChildren how many children were ever created; ZooKeeper stores this number as
+    ///     `cversion`
     record ImportedNode(
             String path,
             @Nullable Bytes data,
@@ -110,6 +117,6 @@ public sealed interface ZooKeeperRequest {
         }
     }
 
-    /// Deletes up to 1,000 container and TTL nodes that are due.
+    /// Deletes up to 1,000 empty containers and expired TTL nodes.
     record DeleteDue() implements ZooKeeperRequest {}
 }

@@ -1,5 +1,5 @@
-/// The replicated state of ZooKeeper's data model: the tree of znodes, sessions and ephemeral
-/// nodes. Knows no wire protocol.
+/// Contains the replicated state of ZooKeeper's data model: the tree of znodes, sessions and
+/// ephemeral nodes. This package does not depend on the wire protocol.
 @NullMarked
 package io.althing.feature.zookeeper.state;
 

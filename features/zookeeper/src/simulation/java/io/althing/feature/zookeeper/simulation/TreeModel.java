@@ -18,13 +18,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// ZooKeeper's tree as its documentation describes it, written without the code of the state
-/// machine. Knows no paths with an invalid syntax, and not the nodes below `/zookeeper`.
+/// A reference model of ZooKeeper's tree, written from ZooKeeper's documentation and independently
+/// of the state machine. It does not model invalid paths or the nodes below `/zookeeper`.
 final class TreeModel {
     static final String ROOT = "/";
 
     /// @param created how many children were ever created
-    /// @param deleted how many of them were deleted
+    /// @param deleted how many children were ever deleted
     private record Node(
             @Nullable Bytes data,
             List<AclEntry> acl,
@@ -94,7 +94,8 @@ final class TreeModel {
                     zxid);
         }
 
-        /// `/zookeeper` is a child of the root that was never created.
+        /// Returns the node as clients see it. The root has one extra child, `/zookeeper`, which is
+        /// not counted in `created`.
         Znode view(boolean isRoot) {
             int reserved = isRoot ? 1 : 0;
             int length = data == null ? 0 : data.length();
@@ -118,7 +119,7 @@ final class TreeModel {
         }
     }
 
-    /// An operation fails; the tree may have changed before.
+    /// Thrown when an operation fails. Earlier operations may already have changed the model.
     private static final class Refusal extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -141,40 +142,41 @@ final class TreeModel {
         this.nodes = new TreeMap<>(nodes);
     }
 
-    /// The tree of a new cluster.
+    /// Returns the tree of a new cluster.
     static TreeModel empty() {
         Node root =
                 new Node(Bytes.EMPTY, List.of(AclEntry.ANYONE), NodeKind.PERSISTENT, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
         return new TreeModel(new TreeMap<>(Map.of(ROOT, root)));
     }
 
-    /// A copy to be changed by one request.
+    /// Returns a copy of this model, which one request with the given zxid then changes.
     TreeModel next(long newZxid) {
         TreeModel copy = new TreeModel(nodes);
         copy.zxid = newZxid;
         return copy;
     }
 
-    /// Whether anything has changed since [#next].
+    /// Returns whether this model has changed since [#next] created it.
     boolean isChanged() {
         return isChanged;
     }
 
-    /// The changes that were made since [#next].
+    /// Returns the changes that were made since [#next] created this model.
     List<TreeEvent> events() {
         return Collections.unmodifiableList(events);
     }
 
-    /// All nodes, by path.
+    /// Returns all nodes, keyed by path.
     SortedMap<String, Znode> view() {
         TreeMap<String, Znode> view = new TreeMap<>();
         nodes.forEach((path, node) -> view.put(path, node.view(path.equals(ROOT))));
         return view;
     }
 
-    /// Executes all operations. After a failure this model is not valid.
+    /// Executes the operations in order. If one fails, this model is left partly changed and must
+    /// be discarded.
     ///
-    /// @param times those that the written nodes show, by path
+    /// @param times the modification times that the real nodes have, keyed by path
     ZooKeeperResponse execute(
             List<TreeOperation> operations, Map<String, Long> times, long session, List<Identity> identities) {
         observedMillis = times;
@@ -228,8 +230,9 @@ final class TreeModel {
                 path, node(path).view(path.equals(ROOT)).stat());
     }
 
-    /// All nodes of an entry have the same time. Only TTL nodes may differ: while the cluster holds back a
-    /// jump of its clocks, they show a time from which their TTL keeps its length.
+    /// Returns the time that a written node must have. All nodes that one log entry writes have the
+    /// same time, except for TTL nodes. While the cluster delays the effect of a clock jump, a TTL
+    /// node gets an adjusted time, so that it still lives for its whole TTL.
     private long timeOf(String path, NodeKind kind) {
         Long observed = observedMillis.get(path);
         if (observed == null || kind == NodeKind.TTL) {
@@ -241,7 +244,7 @@ final class TreeModel {
         return entryMillis;
     }
 
-    /// Returns the path with its number.
+    /// Creates a node and returns its path, including the number of a sequential node.
     private String create(TreeOperation.Create create, long session, List<Identity> identities) throws Refusal {
         List<AclEntry> acl = resolve(create.acl(), identities);
         String parentPath = parent(create.path());
@@ -297,7 +300,8 @@ final class TreeModel {
         removeAll(ephemeral);
     }
 
-    /// Deletes those of these nodes that are due, and returns their paths.
+    /// Deletes the given nodes if they are due for deletion at `atMillis`, and returns the paths of
+    /// the deleted nodes.
     List<String> deleteDue(List<String> paths, long atMillis) {
         List<String> due = paths.stream().filter(path -> isDue(path, atMillis)).toList();
         removeAll(due);

@@ -27,14 +27,20 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Replays the history of ZooKeeper's tree on a [ZooKeeperModel]. Each change must be the effect of
-/// one request, of the end of a session, or of deleting nodes that are due. Each response must be that
-/// of the model, and each read must show the state of its zxid. No session ends before its timeout.
+/// Checks the history of a simulation by replaying it on a [ZooKeeperModel]:
+///
+/// - Each change is the effect of one request, of the end of a session, or of the deletion of empty
+///   containers and expired TTL nodes.
+/// - Each response equals the model's response.
+/// - Each read shows the state at its zxid.
+/// - No session expires before its timeout.
 public final class ZooKeeperCheck {
-    /// Tolerance for the store's clocks beyond their drift: timers fire late, never early.
+    /// The tolerance that the check of session timeouts allows in addition to the clock drift.
     private static final long SLACK_NANOS = 1_000_000L;
 
-    /// @param response null if the client does not know the outcome
+    /// A request that a client sent.
+    ///
+    /// @param response the response; null if the client does not know the outcome
     private record Request(
             ZooKeeperRequest request, @Nullable ZooKeeperResponse response, RecordedCall call) {}
 
@@ -46,10 +52,11 @@ public final class ZooKeeperCheck {
     private final KeyspaceReplay keys = new KeyspaceReplay();
     private final ZnodeTree tree = new ZnodeTree(keys);
 
-    /// Requests that have changed something, by revision.
+    /// The answered requests that changed something, keyed by the revision of the change.
     private final Map<Long, Request> changes = new HashMap<>();
 
-    /// Other responses, by the revision of the state that they describe.
+    /// The answered requests that changed nothing, keyed by the revision of the state that they
+    /// saw.
     private final TreeMap<Long, List<Request>> refusals = new TreeMap<>();
 
     private final List<Request> unknown = new ArrayList<>();
@@ -65,11 +72,13 @@ public final class ZooKeeperCheck {
         this.observations = observations;
     }
 
-    /// How many facts were checked.
+    /// Returns the number of facts that were checked.
     public long checked() {
         return checked;
     }
 
+    /// Checks the recorded calls and reads against the history.
+    ///
     /// @throws AssertionError if a guarantee is violated
     public void check(List<RecordedCall> calls) {
         calls.forEach(this::sort);
@@ -115,7 +124,7 @@ public final class ZooKeeperCheck {
         };
     }
 
-    /// Checks the responses that describe the state before a revision.
+    /// Checks the responses of the requests that changed nothing and saw a state before `revision`.
     private void checkRefusals(long revision) {
         SortedMap<Long, List<Request>> due = refusals.headMap(revision);
         for (List<Request> each : due.values()) {
@@ -131,7 +140,8 @@ public final class ZooKeeperCheck {
         due.clear();
     }
 
-    /// Finds the cause of a change.
+    /// Finds the cause of the change at `revision`, applies it to the model, and checks that the
+    /// model then equals the real state.
     private void change(long revision) {
         KeyValue last = keys.get(TreeEvents.KEY);
         boolean isTreeChange = last != null && last.modRevision() == revision;
@@ -161,7 +171,7 @@ public final class ZooKeeperCheck {
         states.put(zxid, nodes);
     }
 
-    /// Returns the times that nodes show after an entry, by path.
+    /// Returns the modification time of each node after the change with this zxid, keyed by path.
     private static Map<String, Long> timesOf(
             long zxid, SortedMap<String, Znode> nodes, @Nullable ZooKeeperResponse response) {
         Map<String, NodeStat> stats = new TreeMap<>();
@@ -217,7 +227,8 @@ public final class ZooKeeperCheck {
                 + model.difference(nodes, sessions, events));
     }
 
-    /// Whether no other request has the same effect. Deletions may be mistaken for each other.
+    /// Returns whether the effect of a request identifies it among all requests. That is not so for
+    /// deletions, which may be mistaken for each other.
     private static boolean isUnique(ZooKeeperRequest request) {
         return request instanceof ZooKeeperRequest.Write write
                 && write.operations().stream()
@@ -230,7 +241,7 @@ public final class ZooKeeperCheck {
         if (session == null || session.closedNanos() <= atNanos) {
             return;
         }
-        // With a fast clock less time passes than it shows.
+        // A fast clock lets the session expire after less real time than its timeout.
         long leastNanos = (long) (session.timeoutNanos / (1 + clockDrift)) - SLACK_NANOS;
         long livedNanos = atNanos - session.renewedNanos();
         Checks.require(
@@ -262,7 +273,7 @@ public final class ZooKeeperCheck {
         return sessions;
     }
 
-    /// All nodes except `/zookeeper` and those below it, by path.
+    /// Returns all nodes except `/zookeeper` and the nodes below it, keyed by path.
     private SortedMap<String, Znode> nodes() {
         SortedMap<String, Znode> nodes = new TreeMap<>();
         add(ZooKeeperModel.ROOT, nodes);

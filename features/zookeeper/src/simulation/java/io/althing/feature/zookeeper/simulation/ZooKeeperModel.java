@@ -17,17 +17,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The state that requests to ZooKeeper's state machine must lead to: sessions and a [TreeModel].
-/// Immutable.
+/// An immutable reference model of ZooKeeper's state machine. It consists of the sessions and a
+/// [TreeModel].
 ///
-/// @param zxid of the last change of the tree
-/// @param attachments the connection of each session
-/// @param passwords of the sessions
+/// @param zxid the zxid of the latest change of the tree
+/// @param attachments the number of each session's latest connection, keyed by session id
+/// @param passwords the password of each session, keyed by session id
 record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Map<Long, Bytes> passwords) {
     static final String ROOT = TreeModel.ROOT;
     static final String RESERVED = "/zookeeper";
 
-    /// @param model the state afterwards
+    /// The expected outcome of a request.
+    ///
+    /// @param model the state after the request
     record Result(ZooKeeperModel model, ZooKeeperResponse response) {}
 
     static ZooKeeperModel empty() {
@@ -42,7 +44,7 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
         return attachments.keySet();
     }
 
-    /// Names, in order.
+    /// Returns the names of the children of `parent` among the paths, in the order of the paths.
     static List<String> children(Collection<String> paths, String parent) {
         return paths.stream()
                 .filter(path -> !path.equals(ROOT) && TreeModel.parent(path).equals(parent))
@@ -50,8 +52,11 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
                 .toList();
     }
 
-    /// @param newZxid of the change, if the tree changes
-    /// @param actual the sessions afterwards: the state machine chooses the id of a new one
+    /// Returns the response and the state that the request must lead to.
+    ///
+    /// @param newZxid the zxid that the change gets if the tree changes
+    /// @param actual the real sessions after the request; they are needed because the state machine
+    ///     chooses the id of a new session
     Result execute(
             ZooKeeperRequest request, Map<String, Long> times, long newZxid, Map<Long, ZooKeeperSession> actual) {
         return switch (request) {
@@ -100,7 +105,7 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
                 : new Result(this, new ZooKeeperResponse.Done(zxid, results));
     }
 
-    /// Returns the state after those of the nodes were deleted that are due.
+    /// Returns the state after deleting each of the given nodes that is due at `timeMillis`.
     ZooKeeperModel deleteDue(List<String> paths, long timeMillis, long newZxid) {
         TreeModel next = tree.next(newZxid);
         next.deleteDue(paths, timeMillis);
@@ -141,10 +146,10 @@ record ZooKeeperModel(long zxid, TreeModel tree, Map<Long, Long> attachments, Ma
         return new ZooKeeperModel(next.isChanged() ? newZxid : zxid, next, rest, passwords);
     }
 
-    /// Compares this state, after a request, with that of the state machine.
+    /// Compares this model with the real state after a request.
     ///
-    /// @param events of that request
-    /// @return null if they are equal
+    /// @param events the real events of that request
+    /// @return a description of the difference, or null if there is none
     @Nullable
     String difference(SortedMap<String, Znode> nodes, Map<Long, ZooKeeperSession> actual, TreeEvents events) {
         Map<Long, Long> connections = new TreeMap<>();

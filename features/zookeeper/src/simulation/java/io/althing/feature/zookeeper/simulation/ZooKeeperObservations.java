@@ -11,14 +11,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the clients of [ZooKeeperWorkload] requested and received, in order.
+/// Records, in order, the requests that the clients of [ZooKeeperWorkload] sent and the data that
+/// they received.
 public final class ZooKeeperObservations {
-    /// A node as a member showed it.
+    /// The result of reading one node from a member.
     ///
-    /// @param seenZxid the last change that the session had seen before
-    /// @param zxid the last change that the member had applied
-    /// @param node null if it does not exist
-    /// @param children their names
+    /// @param seenZxid the highest zxid that the session had seen before the read
+    /// @param zxid the zxid of the latest change that the member had applied
+    /// @param node the node; null if it does not exist
+    /// @param children the names of the node's children
     public record ObservedNode(
             long session,
             long seenZxid,
@@ -49,7 +50,8 @@ public final class ZooKeeperObservations {
             renewedNanos = Math.max(renewedNanos, sentNanos);
         }
 
-        /// From this moment on the client may have closed it.
+        /// Records that the client starts closing the session, so the session may end from this
+        /// time on.
         void closes(long nanos) {
             closedNanos = Math.min(closedNanos, nanos);
         }
@@ -68,7 +70,7 @@ public final class ZooKeeperObservations {
     private final List<RecordedWatch> watches = new ArrayList<>();
     private final Map<Long, RecordedSession> sessions = new TreeMap<>();
 
-    /// The requests, by the command that was sent.
+    /// Returns the requests, keyed by the command that carried them.
     public Map<Command, ZooKeeperRequest> requests() {
         return requests;
     }
@@ -77,12 +79,13 @@ public final class ZooKeeperObservations {
         return nodes;
     }
 
-    /// What each session received of [io.althing.feature.zookeeper.state.TreeEvents].
+    /// Returns, for each session, the recorded watch of
+    /// [io.althing.feature.zookeeper.state.TreeEvents].
     public List<RecordedWatch> watches() {
         return watches;
     }
 
-    /// The sessions, by id.
+    /// Returns the sessions, keyed by id.
     public Map<Long, RecordedSession> sessions() {
         return sessions;
     }

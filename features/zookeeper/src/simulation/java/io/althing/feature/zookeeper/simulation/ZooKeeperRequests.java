@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Generates changes of a small tree for one client. It looks at the state of a member, so that many
-/// of them succeed; the state may be old, so that others fail.
+/// Generates one client's random changes of a small tree. The changes are based on a member's
+/// state, so many of them succeed. That state may be out of date, so some of them fail.
 final class ZooKeeperRequests {
     private static final int CHILDREN_MAX = 5;
     private static final int PATH_LENGTH_MAX = 24;
@@ -33,7 +33,8 @@ final class ZooKeeperRequests {
         this.identities = List.of(new Identity("digest", "user" + client % 2 + ":secret"));
     }
 
-    /// A node that exists, or sometimes one that may not.
+    /// Returns a random path. It is usually the path of an existing node, and sometimes a path that
+    /// may not exist.
     String path(ZnodeTree tree) {
         String path = existing(tree);
         return path.equals(ROOT) || random.nextInt(8) == 0 ? child(path, name()) : path;
@@ -85,7 +86,8 @@ final class ZooKeeperRequests {
         };
     }
 
-    /// Deletes a node instead, where there are many.
+    /// Returns the creation of a random node. To keep the tree small, it returns a deletion instead
+    /// if the chosen parent has many children or a long path.
     private TreeOperation create(ZnodeTree tree) {
         String parent = existing(tree);
         List<String> siblings = children(tree, parent);
@@ -118,7 +120,8 @@ final class ZooKeeperRequests {
                 : node.stat().version();
     }
 
-    /// Some nodes belong to a user, and others can read them only.
+    /// Returns a random ACL. Usually it is open to all; sometimes it allows other users only to
+    /// read.
     private List<AclEntry> acl() {
         return random.nextInt(8) == 0
                 ? List.of(new AclEntry(AclEntry.ALL, "auth", ""), new AclEntry(AclEntry.READ, "world", "anyone"))

@@ -35,9 +35,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Clients of ZooKeeper's protocol: each has a session, sends requests one after the other, reads
-/// the state of its member, and receives all changes. When its member fails, it continues with
-/// another one that has everything that it has seen.
+/// Simulates ZooKeeper clients. Each client has a session, sends one request at a time, reads the
+/// state of its member, and watches all changes. When its member fails, the client reconnects to a
+/// member that has applied every change that the client has seen.
 public final class ZooKeeperWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final long MILLI = 1_000_000L;
@@ -88,7 +88,7 @@ public final class ZooKeeperWorkload implements Workload {
         }
     }
 
-    /// Creates a session after a while.
+    /// Creates a session for the client after a random delay.
     private void open(int client, RandomGenerator random) {
         recorder.after(client, random.nextLong(SECOND), () -> {
             if (recorder.isClosed()) {
@@ -116,12 +116,15 @@ public final class ZooKeeperWorkload implements Workload {
         });
     }
 
-    /// @param then receives null if the outcome is unknown or the request was not executed
+    /// Sends a request through the member.
+    ///
+    /// @param then the callback for the response; it receives null if the outcome is unknown or the
+    ///     request was not executed
     private void send(
             int client, SimMember member, ZooKeeperRequest request, Consumer<@Nullable ZooKeeperResponse> then) {
         Command command = request.command();
         if (FeatureGate.refusal(command, member.member().store().membership(), modules) != null) {
-            // The member would refuse it by its own state, at a revision older than clients have seen.
+            // Do not send it: the member would reject it locally, at a revision older than clients have seen.
             recorder.after(client, REFUSED_NANOS, () -> then.accept(null));
             return;
         }
@@ -142,7 +145,7 @@ public final class ZooKeeperWorkload implements Workload {
         return new ZnodeTree(member.member().store().keys(ZooKeeperModule.NUMBER));
     }
 
-    /// One session, with one connection after the other.
+    /// Simulates one session across its successive connections.
     private final class Session {
         private final int client;
         private final RandomGenerator random;
@@ -156,10 +159,10 @@ public final class ZooKeeperWorkload implements Workload {
         private @Nullable StoreWatcher storeWatcher;
         private @Nullable RecordedWatch recordedWatch;
 
-        /// The last change that the client has seen: no later read may be older.
+        /// The highest zxid that the client has seen. No later read may show an older state.
         private long seenZxid;
 
-        /// The last change that it has received as events.
+        /// The zxid up to which the client has received the watch events.
         private long reportedZxid;
 
         private boolean isOver;
@@ -283,7 +286,8 @@ public final class ZooKeeperWorkload implements Workload {
             send(client, at, new ZooKeeperRequest.CloseSession(current), response -> over());
         }
 
-        /// As the protocol does: the client receives all events up to the state that it reads.
+        /// Reads a random node. As in the real protocol, the client first receives all events up to
+        /// the state that it reads.
         private void read(SimMember at) {
             receiveEvents();
             ZnodeTree tree = tree(at);
@@ -327,7 +331,8 @@ public final class ZooKeeperWorkload implements Workload {
             }
         }
 
-        /// Continues with a member that has everything that the client has seen.
+        /// Attaches the session through a member that has applied every change that the client has
+        /// seen.
         private void reconnect() {
             Optional<SimMember> next =
                     recorder.anyMember(random).filter(each -> tree(each).zxid() >= seenZxid);
@@ -345,7 +350,7 @@ public final class ZooKeeperWorkload implements Workload {
                 }
                 if (response instanceof ZooKeeperResponse.Attached(var now, var _)) {
                     if (before != null && next.get().isUp() && random.nextInt(4) == 0) {
-                        // A late request through the connection before.
+                        // Simulate a delayed request on the previous connection.
                         send(client, next.get(), requests.write(tree(next.get()), before), late -> {});
                     }
                     connected(next.get(), now);

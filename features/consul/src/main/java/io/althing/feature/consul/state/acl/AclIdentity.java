@@ -3,9 +3,11 @@ package io.althing.feature.consul.state.acl;
 import io.althing.feature.consul.state.acl.AclRule.Disposition;
 import java.util.List;
 
-/// The usual permissions of a service, or of the agent of a node.
+/// A service identity or node identity of Consul's ACLs. It grants the standard permissions that a
+/// service, or the agent of a node, needs.
 ///
-/// @param isInForce whether `datacenters` is empty or has this one
+/// @param isInForce whether the identity applies here, which is when `datacenters` is empty or
+///     contains this data centre
 public record AclIdentity(boolean isNode, String name, List<String> datacenters, boolean isInForce) {
     List<AclRule> rules() {
         if (!isInForce) {

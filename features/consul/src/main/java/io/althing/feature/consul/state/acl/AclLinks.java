@@ -6,10 +6,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 
-/// What a token or a role is linked to. As in Consul, a link to something that was deleted stays and
-/// has no effect.
+/// The policies, roles and identities that are linked to an ACL token or role. As in Consul, a link
+/// to a deleted policy or role is kept but has no effect.
 ///
-/// @param roles none for a role
+/// @param roles the linked roles; empty if these are the links of a role
 public record AclLinks(List<UUID> policies, List<UUID> roles, List<AclIdentity> identities) implements Validated {
     public static final AclLinks NONE = new AclLinks(List.of(), List.of(), List.of());
 
@@ -25,8 +25,9 @@ public record AclLinks(List<UUID> policies, List<UUID> roles, List<AclIdentity> 
         }
     }
 
-    /// Returns the name of the cluster's role for these links. A rule of one policy can deny what another
-    /// allows, so a role for each policy would not do. Tokens with the same links share one.
+    /// Returns the name of the cluster role that grants the combined permissions of these links.
+    /// Tokens with the same links share this role. One cluster role per policy would not work,
+    /// because one policy can deny what another policy allows.
     String roleName() {
         var text = new StringBuilder();
         policies.stream().sorted().forEach(id -> text.append('p').append(id));

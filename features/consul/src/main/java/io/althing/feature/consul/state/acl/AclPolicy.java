@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/// A named set of rules.
+/// A Consul ACL policy: a named set of rules.
 ///
-/// @param text the rules as they were written
-/// @param rules what they mean here; none if `datacenters` leaves this one out
+/// @param text the rules as the client wrote them
+/// @param rules the parsed rules; empty if `datacenters` excludes this data centre
 public record AclPolicy(
         UUID id, String name, String description, String text, List<String> datacenters, List<AclRule> rules)
         implements Validated {

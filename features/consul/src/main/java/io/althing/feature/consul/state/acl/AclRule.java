@@ -13,34 +13,36 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// One rule of a policy.
+/// One rule of an ACL policy.
 ///
-/// @param name as permissions have it, such as `service/web`
+/// @param name the name or prefix that the rule covers, in the form that permissions use, such as
+///     `service/web`
 public record AclRule(String name, boolean isPrefix, Disposition disposition) {
-    /// The key whose permission allows to read or to change policies, roles and tokens.
+    /// The name whose permission a caller needs to read or change policies, roles and tokens.
     public static final String ACL = "althing/consul/acl";
 
     public static final String OPERATOR = "operator";
 
-    /// The kinds of names that a rule can be about.
+    /// The prefixes of the names that rules can cover, one for each kind of Consul resource.
     public static final List<String> KINDS =
             List.of("agent/", "event/", "key/", "node/", "query/", "service/", "session/");
 
-    /// Of two rules for the same name, the later constant wins.
+    /// The access that a rule grants. If two rules have the same name, `DENY` wins over `WRITE`,
+    /// and `WRITE` wins over `READ`.
     public enum Disposition {
         READ,
         WRITE,
         DENY
     }
 
-    /// Returns whether this is about a name of Consul. Others belong to other protocols, and who may
-    /// write policies must not get them.
+    /// Returns whether this rule covers only names of Consul's resources. All other names belong to
+    /// other protocols, and a user who may write policies must not be able to grant access to them.
     boolean isOfConsul() {
         return KINDS.stream().anyMatch(name::startsWith) || !isPrefix && (name.equals(ACL) || name.equals(OPERATOR));
     }
 
-    /// Returns the ranges that rules allow together. As in Consul, the rule for a name wins over those for
-    /// its prefixes, and a longer prefix over a shorter one.
+    /// Translates rules into the permissions that they grant together. As in Consul, a rule for an
+    /// exact name wins over prefix rules, and a longer prefix wins over a shorter one.
     static List<RangePermission> permissions(List<AclRule> rules) {
         SortedMap<Bytes, Disposition> exact = merged(rules, false);
         SortedMap<Bytes, Disposition> prefixes = merged(rules, true);
@@ -50,7 +52,7 @@ public record AclRule(String name, boolean isPrefix, Disposition disposition) {
                         prefixes.keySet().stream().map(KeyRange::prefix))
                 .forEach(range -> bounds.addAll(List.of(range.from(), Objects.requireNonNull(range.to()))));
         List<RangePermission> permissions = new ArrayList<>();
-        // The prefixes of the current bound, the longest last.
+        // A stack of the rule prefixes that contain the current bound, with the longest prefix last.
         List<Bytes> open = new ArrayList<>();
         for (Bytes from : bounds) {
             while (!open.isEmpty() && !KeyRange.prefix(open.getLast()).contains(from)) {
@@ -81,7 +83,8 @@ public record AclRule(String name, boolean isPrefix, Disposition disposition) {
                 }
             }
         }
-        // To register `Orders`, a user also needs `orders`, for which Consul's catalog takes it.
+        // Consul's catalog treats `Orders` as `orders`, so registering `Orders` needs both names. The lower-case
+        // name is granted too, unless a rule denies it.
         rules.stream()
                 .filter(rule -> rule.isPrefix == isPrefix && rule.disposition == Disposition.DENY)
                 .forEach(rule -> lowerCase.remove(Bytes.utf8(AsciiCase.lower(rule.name))));

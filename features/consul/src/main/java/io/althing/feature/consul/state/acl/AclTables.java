@@ -11,13 +11,15 @@ import java.util.UUID;
 public final class AclTables {
     record Named(String lowerCase, UUID id) {}
 
-    /// Has all that a request needs in its key, which is in memory.
+    /// The key of the index that finds a token by the hash of its secret. It contains everything
+    /// needed to authenticate a request, because keys are in memory and values are on the disk.
     record Secret(Bytes hash, UUID accessor, long expiresMillis) {}
 
     record Holder(String role, UUID accessor) {}
 
     enum Mark {
-        /// Written with each change, for blocking queries.
+        /// This row is written with every change of a policy, role or token, so that blocking
+        /// queries can watch it.
         CHANGED,
         BOOTSTRAPPED
     }
@@ -33,12 +35,12 @@ public final class AclTables {
     static final Table<Secret, Empty> SECRETS = Table.ofKeys(13, "acl_secrets", Secret.class);
     static final Table<Holder, Empty> HOLDERS = Table.ofKeys(14, "acl_holders", Holder.class);
 
-    /// A token that expires is attached to a lease.
+    /// The tokens by accessor id. A token with an expiry time is attached to a lease.
     static final Table<UUID, AclToken> TOKENS = Table.of(15, "acl_tokens", UUID.class, AclToken.class)
             .indexedBy(SECRETS, (id, token) -> List.of(new Secret(token.secretHash(), id, token.expiresMillis())))
             .indexedBy(HOLDERS, (id, token) -> List.of(new Holder(token.links().roleName(), id)));
 
-    /// The links that tokens have, by the name of the cluster's role for them.
+    /// The distinct sets of links that tokens use, keyed by [AclLinks#roleName].
     static final Table<String, AclLinks> GRANTS = Table.of(16, "acl_grants", String.class, AclLinks.class);
 
     static final Table<Mark, Empty> MARKS = Table.ofKeys(17, "acl_marks", Mark.class);

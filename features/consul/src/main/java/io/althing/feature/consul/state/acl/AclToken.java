@@ -8,11 +8,13 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.UUID;
 
-/// A token. Its clients act as the user [#userOf] its accessor.
+/// A Consul ACL token. A client that sends the token acts as the cluster user that [#userOf]
+/// returns for the token's accessor id.
 ///
-/// @param secretHash see [#hash]. The secret is not stored, so neither a backup nor the log has it
-/// @param createdMillis since 1970
-/// @param expiresMillis since 1970; 0 for never
+/// @param secretHash the [#hash] of the secret. The secret itself is not stored, so neither a
+///     backup nor the log contains it
+/// @param createdMillis the time of creation, in milliseconds since 1970
+/// @param expiresMillis the expiry time, in milliseconds since 1970; 0 if the token never expires
 public record AclToken(
         UUID accessor,
         Bytes secretHash,
@@ -21,23 +23,24 @@ public record AclToken(
         boolean isLocal,
         long createdMillis,
         long expiresMillis) {
-    /// The token of clients that send none, until it is changed.
+    /// The initial state of the anonymous token, which applies to clients that send no token.
     public static final AclToken ANONYMOUS =
             new AclToken(new UUID(0, 2), Bytes.EMPTY, "Anonymous Token", AclLinks.NONE, false, 0, 0);
 
-    /// The secret that stands for no token.
+    /// The secret of the anonymous token. Sending it is the same as sending no token.
     public static final String ANONYMOUS_SECRET = "anonymous";
 
-    /// What is to be done with a token.
+    /// The ways in which a request can write a token.
     public enum Change {
         CREATE,
         /// Replaces the description and the links.
         UPDATE,
-        /// Creates it if there has never been a token.
+        /// Creates the token only if no token has ever been created.
         BOOTSTRAP
     }
 
-    /// A secret is a random UUID, so it needs neither a salt nor a slow hash.
+    /// Returns the SHA-256 hash of a secret. A secret is a random UUID, so it needs neither a salt
+    /// nor a slow hash function.
     public static Bytes hash(String secret) {
         try {
             return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
@@ -58,7 +61,8 @@ public record AclToken(
         return expiresMillis != 0 && expiresMillis <= nowMillis;
     }
 
-    /// As in Consul, DNS has the permissions of the anonymous token.
+    /// Returns the names of the cluster users that receive the permissions of this token. As in
+    /// Consul, the anonymous token also applies to DNS queries.
     List<String> users() {
         return isAnonymous()
                 ? List.of(User.ANONYMOUS_PREFIX + "consul", User.ANONYMOUS_PREFIX + "dns")

@@ -19,9 +19,9 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Reads policies, roles and tokens, with those that are built in.
+/// Reads ACL policies, roles and tokens, including the built-in ones, from one state of the store.
 public record AclView(KeyspaceView keys) {
-    /// Something with the revisions of its creation and of its last change.
+    /// A policy, role or token with the revisions of its creation and of its last change.
     public record Stored<T>(T value, long createIndex, long modifyIndex) {
         static <T> Stored<T> of(Row<?, T> row) {
             return new Stored<>(row.value(), row.createRevision(), row.modRevision());
@@ -49,7 +49,7 @@ public record AclView(KeyspaceView keys) {
         return builtIn(policy -> policy.id().equals(id)).or(() -> find(POLICIES, id));
     }
 
-    /// Ignores the case of the name.
+    /// Returns the policy with this name, ignoring case.
     public Optional<Stored<AclPolicy>> policyNamed(String name) {
         return builtIn(policy -> policy.name().equals(AsciiCase.lower(name)))
                 .or(() -> idOf(POLICY_NAMES, name).flatMap(this::policy));
@@ -65,7 +65,7 @@ public record AclView(KeyspaceView keys) {
         return find(ROLES, id);
     }
 
-    /// Ignores the case of the name.
+    /// Returns the role with this name, ignoring case.
     public Optional<Stored<AclRole>> roleNamed(String name) {
         return idOf(ROLE_NAMES, name).flatMap(this::role);
     }
@@ -74,7 +74,8 @@ public record AclView(KeyspaceView keys) {
         return ROLES.all().scan(keys).map(Stored::of);
     }
 
-    /// A token that has expired can still be there.
+    /// Returns the token with this accessor id. The result can be a token that has expired but has
+    /// not been deleted yet.
     public Optional<Stored<AclToken>> token(UUID accessor) {
         return find(TOKENS, accessor)
                 .or(() -> Optional.of(AclToken.ANONYMOUS)
@@ -91,7 +92,8 @@ public record AclView(KeyspaceView keys) {
                         .filter(each -> !each.value().isAnonymous()));
     }
 
-    /// Returns the accessor of the token with a secret, unless it has expired. Reads nothing from the disk.
+    /// Returns the accessor id of the token with this secret; empty if there is no such token or it
+    /// has expired. Reads nothing from the disk.
     public Optional<UUID> accessorOf(String secret, long nowMillis) {
         return SECRETS.where(AclToken.hash(secret)).keys(keys, 1).stream()
                 .filter(key -> key.expiresMillis() == 0 || key.expiresMillis() > nowMillis)
@@ -99,7 +101,8 @@ public record AclView(KeyspaceView keys) {
                 .findFirst();
     }
 
-    /// Returns the revision of the last change; 0 for none.
+    /// Returns the revision of the latest change of any policy, role or token, or 0 if there was
+    /// none.
     public long revision() {
         var row = MARKS.row(keys, Mark.CHANGED);
         return row == null ? 0 : row.modRevision();

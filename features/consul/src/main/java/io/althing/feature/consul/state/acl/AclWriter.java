@@ -25,10 +25,11 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/// Changes policies, roles and tokens, and in the same command the users and roles of the cluster
-/// that they stand for. One operation uses one writer.
+/// Changes ACL policies, roles and tokens. In the same command, it updates the cluster users and
+/// roles that represent them. Each operation uses a new writer.
 public final class AclWriter {
-    /// Each change of users copies the list of all, which is in memory.
+    /// The number is limited because all users are kept in memory, and every change copies all of
+    /// them.
     @Limit(of = "ACL tokens, and as many policies and roles")
     private static final int COUNT_MAX = 10_000;
 
@@ -62,7 +63,7 @@ public final class AclWriter {
         }
     }
 
-    /// Deletes the token that expires with a lease, if there is one.
+    /// Deletes the token that is attached to the ended lease, if there is one.
     public static void leaseEnded(long lease, Workspace keys) {
         TOKENS.attachedTo(keys, lease).forEach(id -> change(keys, writer -> writer.remove(id)));
     }
@@ -136,11 +137,12 @@ public final class AclWriter {
         if (token.isAnonymous() || SECRETS.where(token.secretHash()).count(keys) > 0) {
             throw Kind.ALREADY_EXISTS.because("Invalid Token: its AccessorID or SecretID is already in use");
         }
-        // A new leader starts leases again, so requests check the time, too. The lease only cleans up.
+        // A new leader restarts the TTL of all leases, so the lease may end late. It only deletes the token; each
+        // request checks the expiry time itself.
         long leftMillis = Math.clamp(token.expiresMillis() - keys.calendarMillis(), 1, LEASE_MAX.toMillis());
         long lease = token.expiresMillis() == 0 ? 0 : keys.grantLease(Duration.ofMillis(leftMillis));
         MARKS.add(keys, Mark.BOOTSTRAPPED);
-        // A user of that name may have roles that the creator of the token must not get.
+        // An existing user with this name may have roles that the creator of the token must not gain.
         users.remove(AclToken.userOf(token.accessor()));
         store(token, lease);
     }
@@ -179,7 +181,7 @@ public final class AclWriter {
             if (!token.isAnonymous() || !token.links().equals(AclLinks.NONE)) {
                 users.put(name, user.withRole(role));
             } else if (user.roles().isEmpty()) {
-                // Even a user without permissions is admitted to some calls.
+                // Remove the user, because even a user without permissions may make some calls.
                 users.remove(name);
             }
         }
@@ -214,7 +216,7 @@ public final class AclWriter {
         }
     }
 
-    /// Computes the roles of the cluster again that depend on a policy or a role.
+    /// Recomputes every cluster role that depends on the changed ACL policy or ACL role.
     private void refresh(UUID changed) {
         var concerned = new TreeSet<>(List.of(changed));
         view.roles()

@@ -1,5 +1,5 @@
-/// Consul's policies, roles and tokens, and the users and roles of the cluster that they stand
-/// for.
+/// Stores Consul's ACL policies, roles and tokens, and translates them into users and roles of the
+/// cluster.
 @NullMarked
 package io.althing.feature.consul.state.acl;
 
