@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The end of a backup, from which archiving continues.
+/// The position of the last log entry in a backup, after which archiving continues.
 ///
-/// @param term of the entry at `index`
-/// @param link the hash chain's link there
+/// @param term the term of the entry at `index`
+/// @param link the value of the [HashChain] after that entry
 record ArchivePosition(long index, long term, byte[] link) {
     private static final int COMPARED_BYTES = 8 << 20;
 
@@ -21,12 +21,13 @@ record ArchivePosition(long index, long term, byte[] link) {
         return new ArchivePosition(logEntry.index(), logEntry.term(), HashChain.nextLink(link, logEntry));
     }
 
-    /// Finds the position at which a leader continues. The leader's own log must contain everything
-    /// that is in the backup, because all of it was committed.
+    /// Finds the position at which a new leader continues the backup. Everything in the backup was
+    /// committed, so the leader must have applied it too.
     ///
-    /// @return null if a new full backup is necessary: there is none yet, or the leader's log was
-    ///     compacted beyond the end of the backup
-    /// @throws BackupException if the backup belongs to another history, or has another format
+    /// @return null if a new full backup is needed, because there is none yet or because the
+    ///     leader's log is compacted beyond the end of the backup
+    /// @throws BackupException if the backup belongs to a different history of the cluster, or has
+    ///     another format
     static @Nullable ArchivePosition find(
             Backup backup, BackupCatalog backupCatalog, CommittedLog log, long appliedIndex) throws IOException {
         long end = backupCatalog.endIndex();
@@ -37,21 +38,23 @@ record ArchivePosition(long index, long term, byte[] link) {
         if (end > appliedIndex) {
             throw otherHistory(backup, "ends at entry " + end + ", this cluster at " + appliedIndex);
         }
-        // Segments first, even if a full backup is newer: the entries in between are archived now.
+        // Prefer the last segment even if a full backup is newer, so that the entries between the two get archived
+        // too.
         LogSegmentName last = backupCatalog.lastSegment();
         ArchivePosition archivePosition = last == null ? null : after(backup, last, log);
         FullBackupName full = backupCatalog.lastFullBackup();
         return archivePosition == null && full != null ? after(backup, full, log) : archivePosition;
     }
 
-    /// A backup of another build must not be continued: the retention would delete its objects.
+    /// Throws if the backup was written in another format. Such a backup must not be continued,
+    /// because retention would then delete its objects.
     private static void checkFormat(Backup backup, @Nullable FullBackupName full) throws IOException {
         try {
             if (full != null) {
                 backup.read(full);
             }
         } catch (BackupException e) {
-            // A damaged manifest must not keep new backups from being made.
+            // Ignore other errors: a damaged manifest must not prevent new backups.
             if (e.isOtherFormat()) {
                 throw e;
             }
@@ -81,8 +84,9 @@ record ArchivePosition(long index, long term, byte[] link) {
         return after(backup.clusterId(), name.index(), own.getFirst().term());
     }
 
-    /// Compares as much of the last segment as the log still has. Comparing one entry is not
-    /// enough, as the first entry of a term is the same in every history.
+    /// Checks that the backup's last segment matches this member's log, as far as the log still has
+    /// its entries. One entry would not be enough, because the first entry of a term looks the same
+    /// in every history.
     private static void compare(Backup backup, LogSegment logSegment, CommittedLog log, LogEntry end)
             throws IOException {
         List<LogEntry> archived = logSegment.entries();

@@ -16,9 +16,12 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a member's backup up to date. The leader writes; the other members read how far it is, so
-/// that they keep the entries that they would need to archive as the next leader. Runs on threads
-/// of its own: the member never waits for it, and failed operations are repeated.
+/// Keeps the backup of the cluster up to date. It runs on every member, but only the leader writes.
+/// The other members read how far the backup reaches, and keep the later log entries in case they
+/// become leader.
+///
+/// The work is done in periodic *rounds* on threads of its own, so the member never waits for it. A
+/// failed operation is retried in the next round.
 public final class Archiver implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Archiver.class.getName());
 
@@ -37,15 +40,17 @@ public final class Archiver implements AutoCloseable {
     private final ExecutorService writer;
     private final FullBackupScheduler fullBackups;
 
-    // The following fields are used on the thread of the rounds only.
+    // The following fields are used only on the thread that runs the rounds.
     private @Nullable ArchivePosition archivePosition;
     private long ledTerm;
     private String lastSeen = "";
     private String lastError = "";
     private long lastErrorNanos;
 
-    /// @param rounds a single thread
-    /// @param writer a single thread, which writes full backups
+    /// Creates an archiver without scheduling its rounds.
+    ///
+    /// @param rounds a single thread that runs the periodic rounds
+    /// @param writer a single thread that writes full backups
     Archiver(
             CommittedLog log,
             BackupStorage backupStorage,
@@ -64,9 +69,12 @@ public final class Archiver implements AutoCloseable {
         this.fullBackups = new FullBackupScheduler(log, backup, policy, metrics, clock, writer);
     }
 
-    /// @param backupStorage closed with this archiver
-    /// @param clock labels backups, and determines when a full backup is due and when it expires
-    /// @param name of the member, for thread names
+    /// Creates an archiver and starts its periodic rounds.
+    ///
+    /// @param backupStorage is closed when the archiver is closed
+    /// @param clock provides the timestamps of backups, and decides when a full backup is due or
+    ///     expired
+    /// @param name the member's name, which is used in thread names
     public static Archiver start(
             CommittedLog log,
             BackupStorage backupStorage,
@@ -113,14 +121,15 @@ public final class Archiver implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException | ExecutionException | RuntimeException | Error e) {
-            // Errors too: an exception thrown here would silently end all further rounds. The last
-            // write may have arrived or not, so the position is determined again.
+            // Catch errors too, because anything thrown from here would silently cancel all later rounds. The last
+            // write may or may not have reached the storage, so the position must be found again.
             archivePosition = null;
             failed(e);
         }
     }
 
-    /// The log is archived even if the full backup fails, as the next one may succeed in time.
+    /// Returns false if the last full backup has failed. The failure is only logged, so that
+    /// archiving of the log continues: the next full backup may still succeed in time.
     private boolean checkFullBackup() {
         try {
             fullBackups.check();
@@ -131,7 +140,8 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    /// A member that does not lead keeps the journal entries that are not archived yet.
+    /// On a follower, finds out how far the log is archived. The member keeps all later entries in
+    /// its journal.
     private void readArchivedIndex(CommittedLog.LogStatus logStatus) throws IOException {
         List<String> names = backup.segmentsAfter(lastSeen);
         long end = metrics.archivedIndex;
@@ -159,7 +169,7 @@ public final class Archiver implements AutoCloseable {
                     backup.storage(),
                     archivePosition == null ? "a full backup" : "entry " + archivePosition.index());
         }
-        // Sampled before the time is: all of it was applied by then.
+        // Read the time after the log status, so that all entries in the status were applied by this time.
         Instant time = clock.instant();
         if (archivePosition != null) {
             archivePosition = archive(archivePosition, logStatus, time);
@@ -171,8 +181,9 @@ public final class Archiver implements AutoCloseable {
         }
     }
 
-    /// Returns null if the log was compacted beyond the end of the backup, because the storage was
-    /// down for too long.
+    /// Uploads all applied entries after `from` as segments, and returns the new end of the backup.
+    /// Returns null if the needed entries are already compacted, for example because the storage
+    /// was down for too long.
     private @Nullable ArchivePosition archive(ArchivePosition from, CommittedLog.LogStatus logStatus, Instant time)
             throws IOException {
         long toIndex = logStatus.applied().index();

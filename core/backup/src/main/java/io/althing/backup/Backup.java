@@ -11,10 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// The backup of one cluster: a folder in the storage, named by the cluster's id. A restored
-/// cluster has another id, so it can use the same storage.
+/// Access to the backup of one cluster, which is a folder in the storage that is named after the
+/// cluster id. A restored cluster gets a new id, so it can use the same storage.
 public record Backup(BackupStorage storage, long clusterId) {
-    /// Larger than any object of a backup.
+    /// The size limit for reading an object. No valid object of a backup is this large.
     private static final int OBJECT_BYTES_MAX = 64 << 20;
 
     private static final Pattern CLUSTER = Pattern.compile("[0-9a-f]{16}");
@@ -45,9 +45,9 @@ public record Backup(BackupStorage storage, long clusterId) {
         return BackupCatalog.of(storage.list(folder(), ""), folder());
     }
 
-    /// The names of the log segments after a known one.
+    /// Lists the names of the log segments that sort after a known one.
     ///
-    /// @param after empty for all
+    /// @param after the name of the known segment; empty to list all
     List<String> segmentsAfter(String after) throws IOException {
         return storage.list(folder() + LogSegmentName.FOLDER, after.isEmpty() ? "" : folder() + after).stream()
                 .map(each -> each.name().substring(folder().length()))
@@ -75,7 +75,7 @@ public record Backup(BackupStorage storage, long clusterId) {
 
     /// Reads one part of a full backup.
     ///
-    /// @throws BackupException if it does not match the manifest
+    /// @throws BackupException if the part's size or hash does not match the manifest
     byte[] read(BackupManifest backupManifest, int number) throws IOException {
         String name = backupManifest.name().part(number);
         BackupManifest.Part part = backupManifest.parts().get(number);
@@ -94,9 +94,9 @@ public record Backup(BackupStorage storage, long clusterId) {
         return storage.read(folder() + name, OBJECT_BYTES_MAX);
     }
 
-    /// Writes an object, unless the same object exists.
+    /// Writes an object. Does nothing if it already exists with the same content.
     ///
-    /// @throws BackupException if another object with this name exists
+    /// @throws BackupException if an object of this name exists with different content
     void write(String name, byte[] content) throws IOException {
         if (!storage.write(folder() + name, content) && !Arrays.equals(read(name), content)) {
             throw new BackupException(

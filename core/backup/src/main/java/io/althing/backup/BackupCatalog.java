@@ -12,19 +12,22 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The objects of one cluster's backup, as derived from their names.
+/// The contents of one cluster's backup, derived only from the names and sizes of its objects.
 ///
-/// @param fullBackups complete full backups by index, with their sizes in bytes
-/// @param unfinished full backups without a manifest: in progress or failed
-/// @param segments log segments by first index, with their sizes in bytes
-/// @param parts the names of all parts of full backups, complete or not
+/// @param fullBackups the complete full backups, sorted by log index, with their sizes in bytes
+/// @param unfinished the full backups that have no manifest, because they are in progress or have
+///     failed
+/// @param segments the log segments, sorted by first index, with their sizes in bytes
+/// @param parts the object names of the parts of each full backup, complete or not
 public record BackupCatalog(
         NavigableMap<FullBackupName, Long> fullBackups,
         List<FullBackupName> unfinished,
         NavigableMap<LogSegmentName, Long> segments,
         SortedMap<FullBackupName, List<String>> parts) {
-    /// @param stored objects whose names begin with `prefix`, the cluster's folder; unknown objects
-    ///     are ignored
+    /// Builds the catalog from a listing. Objects with unknown names are ignored.
+    ///
+    /// @param stored the listed objects, whose names all begin with `prefix`
+    /// @param prefix the cluster's folder
     public static BackupCatalog of(Collection<StoredObject> stored, String prefix) {
         NavigableMap<LogSegmentName, Long> segments = new TreeMap<>();
         NavigableMap<FullBackupName, Long> fullBackups = new TreeMap<>();
@@ -54,7 +57,7 @@ public record BackupCatalog(
                 Collections.unmodifiableSortedMap(parts));
     }
 
-    /// The segment with the highest last index.
+    /// Returns the segment that reaches furthest into the log, or null if there is no segment.
     @Nullable
     LogSegmentName lastSegment() {
         LogSegmentName last = null;
@@ -69,22 +72,24 @@ public record BackupCatalog(
         return fullBackups.isEmpty() ? null : fullBackups.lastKey();
     }
 
-    /// The last index in the backup, in a segment or a full backup; 0 if it is empty.
+    /// Returns the index of the last log entry that a segment or a full backup contains, or 0 if
+    /// the backup is empty.
     public long endIndex() {
         LogSegmentName segment = lastSegment();
         FullBackupName full = lastFullBackup();
         return Math.max(segment == null ? 0 : segment.lastIndex(), full == null ? 0 : full.index());
     }
 
-    /// Whether the end of the log can be restored from a full backup.
+    /// Returns whether the latest state can be restored: there is a full backup, and the segments
+    /// after it have no gap.
     boolean isEndReachable() {
         FullBackupName full = lastFullBackup();
         return full != null && new SegmentIterator(this, full.index()).end() >= endIndex();
     }
 
-    /// Consecutive log segments without a gap.
+    /// A sequence of log segments without a gap.
     ///
-    /// @param revision the highest recorded one
+    /// @param revision the highest revision that these segments record
     public record Run(
             long firstIndex, long lastIndex, long revision, Instant from, Instant to, int segments, long bytes) {
         private Run with(LogSegmentName segment, long more) {
@@ -99,7 +104,7 @@ public record BackupCatalog(
         }
     }
 
-    /// The archived log as a list of gapless runs, by index.
+    /// Groups the segments into sequences without gaps, in the order of the log.
     public List<Run> runs() {
         List<Run> runs = new ArrayList<>();
         segments.forEach((segment, size) -> {

@@ -2,8 +2,8 @@ package io.althing.backup;
 
 import java.io.IOException;
 
-/// A backup with missing or invalid objects. The message is one line: which object, what is wrong,
-/// what to do.
+/// Thrown if objects of a backup are missing or invalid. The message is one line that names the
+/// object, says what is wrong, and says what to do.
 public final class BackupException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -18,9 +18,10 @@ public final class BackupException extends IOException {
         this.isOtherFormat = isOtherFormat;
     }
 
-    /// Refuses an object of another kind or format.
+    /// Throws if an object is of another kind or in another format than expected.
     ///
-    /// @param found its first eight bytes: seven for the kind of object, and one for the format
+    /// @param found the object's first eight bytes: seven for the kind of object, and one for the
+    ///     format
     static void checkMagic(String what, long found, long expected) throws BackupException {
         if (found >>> Byte.SIZE != expected >>> Byte.SIZE) {
             throw new BackupException(what + " is not the kind of object that its name says; move it away");

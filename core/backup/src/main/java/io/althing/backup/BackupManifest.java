@@ -8,15 +8,20 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The manifest of a full backup, written last to complete it. It lists the files of the store and
-/// the parts with their hashes. The parts contain the files one after the other.
+/// The manifest of a full backup. It lists the store's files, and the uploaded parts with their
+/// hashes. The parts hold the concatenated files. The manifest is written last, and so marks the
+/// full backup as complete.
 ///
-/// Layout, most significant byte first: magic (8 bytes), cluster, term of the leader that made it,
-/// index, term of that entry, revision, state hash, time in milliseconds (8 each); number of files
-/// (4), per file the length of its name (4), its name and its size (8); number of parts (4), per
-/// part its length (4) and SHA-256 (32); SHA-256 of all that.
+/// The layout is big-endian, with sizes in bytes:
 ///
-/// @param entryTerm term of the last entry that the backup contains
+/// - magic, cluster id, the term of the leader that wrote it, index, the term of that entry,
+///   revision, state hash, time in milliseconds (8 each)
+/// - the number of files (4), and for each file the length of its name (4), its name and its size
+///   (8)
+/// - the number of parts (4), and for each part its length (4) and its SHA-256 (32)
+/// - the SHA-256 of everything before
+///
+/// @param entryTerm the term of the last log entry that the full backup contains
 record BackupManifest(
         long clusterId, FullBackupName name, long entryTerm, long stateHash, List<File> files, List<Part> parts) {
     private static final long MAGIC = 0x414c544846554c03L; // ALTHFUL, format 3
@@ -68,7 +73,10 @@ record BackupManifest(
         return HashChain.appendHash(out);
     }
 
-    /// @throws BackupException if the bytes are not the manifest of that full backup
+    /// Decodes a manifest, and verifies its hash.
+    ///
+    /// @param what the name of the object in error messages
+    /// @throws BackupException if the bytes are not the manifest of the full backup `name`
     static BackupManifest decode(String what, FullBackupName name, byte[] object) throws BackupException {
         ByteBuffer in = HashChain.verifyHash(what, object);
         try {

@@ -2,9 +2,11 @@ package io.althing.backup;
 
 import java.time.Duration;
 
-/// How often a backup is made, and how long it is kept.
+/// Says how often backups are made, and how long they are kept.
 ///
-/// @param interval between log segments; the maximum data loss if the whole cluster is lost
-/// @param fullInterval between full backups; limits the log that a restore replays
-/// @param retention how far back a restore is possible; zero to keep everything
+/// @param interval the time between two log segments. It is the most data that is lost if the whole
+///     cluster is lost
+/// @param fullInterval the time between two full backups. It limits how much log a restore must
+///     replay
+/// @param retention how far back in time a restore is possible; zero to keep everything
 public record BackupPolicy(Duration interval, Duration fullInterval, Duration retention) {}

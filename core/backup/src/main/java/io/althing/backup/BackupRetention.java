@@ -9,13 +9,15 @@ import java.util.List;
 final class BackupRetention {
     private BackupRetention() {}
 
-    /// All restore points within `kept` stay possible, so the full backup that the oldest of them
-    /// needs is kept as well. The period is counted from the newest full backup if that is earlier
-    /// than `now`, so that a clock that jumps ahead deletes nothing.
+    /// Returns the objects that can be deleted. Every restore point within the period `kept` stays
+    /// possible, so the last full backup before that period is kept too.
+    ///
+    /// The period ends at `now` or at the newest full backup, whichever is earlier. So a clock that
+    /// jumps ahead deletes nothing.
     ///
     /// @param kept zero to keep everything
-    /// @return names of objects in the order of deletion: an interrupted deletion leaves no full
-    ///     backup that looks complete
+    /// @return the object names in the order in which to delete them. Manifests come first, so that
+    ///     an interrupted deletion leaves no full backup that only looks complete
     static List<String> expiredObjects(BackupCatalog backupCatalog, Instant now, Duration kept) {
         List<String> expired = new ArrayList<>();
         FullBackupName newest = backupCatalog.lastFullBackup();

@@ -19,13 +19,15 @@ public final class BackupVerification {
         this.backupCatalog = backupCatalog;
     }
 
-    /// @param faults one line each: damaged or inconsistent objects, or those of another cluster;
-    ///     empty if there are none
-    /// @param gaps one line each: ranges that cannot be restored
-    /// @param bytes the number of bytes read
+    /// The result of verifying a backup.
+    ///
+    /// @param faults one line for each object that is damaged, inconsistent, or from another
+    ///     cluster; empty if there is none
+    /// @param gaps one line for each part of the history that cannot be restored
+    /// @param bytes the number of bytes that were read
     public record Findings(List<String> faults, List<String> gaps, int fullBackups, int segments, long bytes) {}
 
-    /// Continues after an error, to report all of them.
+    /// Verifies a backup. It continues after a fault, so that all faults are reported.
     public static Findings of(Backup backup) throws IOException {
         BackupCatalog backupCatalog = backup.catalog();
         BackupVerification backupVerification = new BackupVerification(backup, backupCatalog);
@@ -71,7 +73,8 @@ public final class BackupVerification {
         }
     }
 
-    /// Two adjacent segments must have the same link of the hash chain where they meet.
+    /// Checks that a segment continues the one before it: both must have the same value of the hash
+    /// chain where they meet. Missing entries between them are recorded as a gap.
     private void compare(@Nullable LogSegment before, LogSegment logSegment) throws BackupException {
         long first = logSegment.name().firstIndex();
         if (before == null) {

@@ -11,19 +11,20 @@ import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-/// Writes and reads full backups: the store's files, one after the other, split into parts.
+/// Writes and reads full backups. A full backup is the store's files, concatenated and then split
+/// into parts.
 final class FullBackup {
     private static final int PART_BYTES = 8 << 20;
     private static final int READ_BYTES = 1 << 20;
 
     private FullBackup() {}
 
-    /// Writes a full backup; it is complete when this returns. After a failure the written parts
-    /// are deleted, as far as possible.
+    /// Writes a full backup, which is complete when this method returns. After a failure, it tries
+    /// to delete the parts that it has written.
     ///
-    /// @param isStopped checked between parts; once true, the method ends with a
+    /// @param isStopped is checked before each part; if it returns true, this method throws a
     ///     [CancellationException]
-    /// @param written receives the size of each object
+    /// @param written is called with the size in bytes of each written object
     static void write(
             Backup backup,
             FullBackupName name,
@@ -127,7 +128,7 @@ final class FullBackup {
             this.files = checkpoint.files();
         }
 
-        /// Returns an empty array at the end.
+        /// Returns the next part, or an empty array after the last one.
         byte[] next() throws IOException {
             byte[] part = new byte[PART_BYTES];
             int filled = 0;

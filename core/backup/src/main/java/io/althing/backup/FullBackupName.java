@@ -5,10 +5,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.Locale;
 
-/// The name of a full backup, which contains the store as of entry `index`.
+/// The name of a full backup, which contains the store as it was after the log entry `index`.
 ///
-/// @param term of the leader that made it
-/// @param time at which all of it was applied
+/// @param term the term of the leader that wrote the full backup
+/// @param time a time by which all its entries had been applied
 public record FullBackupName(long index, long term, long revision, Instant time) implements Comparable<FullBackupName> {
     private static final Comparator<FullBackupName> ORDER = Comparator.comparingLong(FullBackupName::index)
             .thenComparingLong(FullBackupName::term)

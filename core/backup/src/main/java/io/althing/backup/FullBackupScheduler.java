@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Makes full backups when they are due, one at a time, and then deletes expired objects. Its
-/// methods are called on the thread of the rounds. The backup is written on another thread, so that
-/// the log is archived meanwhile.
+/// Starts a full backup when one is due, at most one at a time, and deletes expired objects
+/// afterwards. Its methods are called from the periodic rounds of the [Archiver]. The full backup
+/// itself is written on another thread, so that archiving of the log continues.
 final class FullBackupScheduler {
     private static final System.Logger LOG = System.getLogger(FullBackupScheduler.class.getName());
     private static final long COPY_SECONDS_MAX = 60;
@@ -55,7 +55,7 @@ final class FullBackupScheduler {
         this.writer = writer;
     }
 
-    /// Takes over the state of the backup that a new leader finds.
+    /// Initializes the schedule from the existing backup, when this member becomes leader.
     void initialize(BackupCatalog backupCatalog) {
         FullBackupName last = backupCatalog.lastFullBackup();
         lastTime = last == null ? null : last.time();
@@ -65,15 +65,17 @@ final class FullBackupScheduler {
         }
     }
 
-    /// Whether the recently archived log cannot be restored, because there is no full backup before
-    /// it.
+    /// Returns whether a full backup is overdue: the last attempt has failed, or the newest log
+    /// entries cannot be restored without a new one.
     boolean isMissing() {
         return isMissing;
     }
 
-    /// Starts a full backup if it is due, or if archiving cannot continue without one.
+    /// Starts a full backup if one is due, or if archiving cannot continue without one.
     ///
-    /// @return the position at which the log continues after it; null if none was started
+    /// @param isGap whether archiving has no position to continue from
+    /// @return the log position of the new full backup, after which archiving can continue; null if
+    ///     none was started
     @Nullable
     ArchivePosition beginIfDue(boolean isGap, long ledTerm)
             throws IOException, InterruptedException, ExecutionException {
@@ -82,7 +84,7 @@ final class FullBackupScheduler {
             return null;
         }
         CommittedLog.StoreCopy storeCopy = copyStore();
-        // Sampled after the checkpoint: all of it was applied by then.
+        // Read the time after the checkpoint, so that all its entries were applied by this time.
         FullBackupName name = new FullBackupName(
                 storeCopy.applied().index(), ledTerm, storeCopy.applied().revision(), clock.instant());
         running = CompletableFuture.supplyAsync(() -> write(name, storeCopy), writer);
@@ -97,7 +99,8 @@ final class FullBackupScheduler {
         return isWanted && hasPassed(pause, failedTime);
     }
 
-    /// The absolute difference, as a clock that was set back must not delay a backup for ever.
+    /// Returns whether the clock is at least `duration` away from `since`, in either direction.
+    /// Otherwise a clock that was set back could delay a backup indefinitely.
     private boolean hasPassed(Duration duration, Instant since) {
         return Duration.between(since, clock.instant()).abs().compareTo(duration) >= 0;
     }
@@ -132,7 +135,9 @@ final class FullBackupScheduler {
         return name;
     }
 
-    /// Handles the end of the running backup, if it has ended.
+    /// Processes the result of the running full backup, if it has finished.
+    ///
+    /// @throws IOException if the full backup has failed. It is retried after a growing pause
     void check() throws IOException {
         CompletableFuture<FullBackupName> finished = running;
         if (finished == null || !finished.isDone()) {

@@ -7,8 +7,9 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-/// SHA-256 of objects, and the hash chain over the entries of a log: each link is the hash of the
-/// previous link and its entry. If two logs have the same link, all entries before it are equal.
+/// Computes the SHA-256 of backup objects, and a hash chain over the entries of a log. Each *link*
+/// of the chain is the hash of the previous link and of one entry. So if two logs have the same
+/// link at an index, they have the same entries from the start of the chain to that index.
 final class HashChain {
     static final int BYTES = 32;
 
@@ -26,7 +27,8 @@ final class HashChain {
         return sha256().digest(content);
     }
 
-    /// The first link of a chain, after a full backup without archived entries before it.
+    /// Returns the link with which a new chain starts. A chain starts at a full backup if the
+    /// entries before it were not archived.
     static byte[] firstLink(long clusterId, long index, long term) {
         MessageDigest sha = sha256();
         sha.update("althing log".getBytes(StandardCharsets.UTF_8));
@@ -50,7 +52,8 @@ final class HashChain {
         return sha.digest();
     }
 
-    /// Appends the hash of the content to it.
+    /// Writes the SHA-256 of the buffer's content behind that content, and returns the buffer's
+    /// array. The array must have space for the hash.
     static byte[] appendHash(ByteBuffer content) {
         byte[] bytes = content.array();
         int length = content.position();
@@ -60,7 +63,7 @@ final class HashChain {
         return bytes;
     }
 
-    /// Returns the content before the hash at the end of an object.
+    /// Verifies the SHA-256 at the end of an object, and returns the content before it.
     ///
     /// @throws BackupException if the hash does not match
     static ByteBuffer verifyHash(String what, byte[] object) throws BackupException {

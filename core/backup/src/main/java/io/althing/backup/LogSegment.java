@@ -9,16 +9,21 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// A segment of the archived log, with the data that proves its position.
+/// One object of the archived log: consecutive entries, with the data that proves where in the log
+/// they belong.
 ///
-/// Layout, most significant byte first: magic (8 bytes), cluster, term of the leader that archived
-/// it, first and last index, term of the entry before the first, revision, state hash, time in
-/// milliseconds (8 each), chain before (32), number of entries (4); per entry its term (8), kind
-/// (1), length (4) and payload; SHA-256 of all that.
+/// The layout is big-endian, with sizes in bytes:
 ///
-/// @param beforeTerm term of the entry before the first one
-/// @param stateHash of the store after the last entry, if the name has its revision; else 0
-/// @param before the chain's link before the first entry
+/// - magic, cluster id, the term of the leader that archived it, first index, last index, the term
+///   of the entry before the first, revision, state hash, time in milliseconds (8 each)
+/// - the link of the [HashChain] before the first entry (32)
+/// - the number of entries (4), and for each entry its term (8), kind (1), length (4) and payload
+/// - the SHA-256 of everything before
+///
+/// @param beforeTerm the term of the entry before the first one
+/// @param stateHash the store's state hash after the last entry; 0 if the segment's name records no
+///     revision
+/// @param before the link of the hash chain before the first entry
 record LogSegment(
         long clusterId, LogSegmentName name, long beforeTerm, long stateHash, byte[] before, List<LogEntry> entries) {
     private static final long MAGIC = 0x414c544853454703L; // ALTHSEG, format 3
@@ -29,12 +34,13 @@ record LogSegment(
         entries = List.copyOf(entries);
     }
 
-    /// The chain's link after the last entry.
+    /// Returns the link of the hash chain after the last entry.
     byte[] after() {
         return linkAt(name.lastIndex());
     }
 
-    /// Whether the hash chain starts with this segment, as after a full backup that follows a gap.
+    /// Returns whether a new hash chain starts with this segment. That is the case after a full
+    /// backup that has no archived entries directly before it.
     boolean startsChain() {
         return Arrays.equals(before, HashChain.firstLink(clusterId, name.firstIndex() - 1, beforeTerm));
     }
@@ -82,8 +88,10 @@ record LogSegment(
         return HashChain.appendHash(out);
     }
 
-    /// @param what the name of the object in messages
-    /// @throws BackupException if the bytes are not the segment with that name
+    /// Decodes a segment, and verifies its hash.
+    ///
+    /// @param what the name of the object in error messages
+    /// @throws BackupException if the bytes are not the segment with this name
     static LogSegment decode(String what, LogSegmentName name, byte[] object) throws BackupException {
         ByteBuffer in = HashChain.verifyHash(what, object);
         try {

@@ -4,11 +4,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 
-/// The name of a log segment with the entries `firstIndex` to `lastIndex`.
+/// The name of a log segment, which holds the entries from `firstIndex` to `lastIndex`.
 ///
-/// @param term of the leader that archived it, so that two leaders never use the same name
-/// @param revision of the store after its last entry; 0 if only a later segment records it
-/// @param time at which all of it was applied
+/// @param term the term of the leader that archived the segment. It keeps two leaders from using
+///     the same name
+/// @param revision the store's revision after the last entry; 0 if it is unknown, because only the
+///     last segment of an upload records it
+/// @param time a time by which all its entries had been applied
 public record LogSegmentName(long firstIndex, long lastIndex, long term, long revision, Instant time)
         implements Comparable<LogSegmentName> {
     private static final Comparator<LogSegmentName> ORDER = Comparator.comparingLong(LogSegmentName::firstIndex)

@@ -37,7 +37,8 @@ final class ObjectNames {
                         number(found, 1), number(found, 2), number(found, 3), number(found, 4), time(found.group(5))));
     }
 
-    /// Returns the full backup that this object is part of.
+    /// Parses the name of a manifest or a part, and returns the full backup that it belongs to.
+    /// Returns null for any other name.
     static @Nullable FullBackupName full(String name) {
         return read(
                 FULL,
@@ -46,7 +47,8 @@ final class ObjectNames {
                         new FullBackupName(number(found, 2), number(found, 3), number(found, 4), time(found.group(5))));
     }
 
-    /// Returns null for other objects.
+    /// Parses a name with `reader`. Returns null if the name does not match the pattern or has
+    /// invalid values.
     private static <T> @Nullable T read(Pattern pattern, String name, Function<Matcher, T> reader) {
         Matcher found = pattern.matcher(name);
         try {

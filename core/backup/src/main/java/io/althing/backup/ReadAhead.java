@@ -11,7 +11,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 
-/// Reads objects in order, several at a time, as reading from a bucket is mostly waiting.
+/// Returns objects in order, while it fetches the next few in parallel. This speeds up a restore,
+/// because reading from a bucket is mostly waiting.
 ///
 /// @param <T> the type of the objects
 final class ReadAhead<T> implements AutoCloseable {
@@ -27,7 +28,7 @@ final class ReadAhead<T> implements AutoCloseable {
     private final ArrayDeque<Future<T>> pending = new ArrayDeque<>();
     private final Iterator<Callable<T>> remaining;
 
-    /// @param count the number of objects; they are numbered from 0
+    /// Creates a reader for `count` objects, which are numbered from 0.
     ReadAhead(int count, Reading<T> reading) {
         this.remaining = IntStream.range(0, count)
                 .<Callable<T>>mapToObj(number -> () -> reading.read(number))

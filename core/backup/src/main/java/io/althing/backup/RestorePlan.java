@@ -6,17 +6,20 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The objects that a restore needs: a full backup before the restore point, and the log segments
-/// after it. Planned from the names only.
+/// The objects that a restore needs: a full backup from before the restore point, and the log
+/// segments after it. The plan is made from object names alone.
 ///
-/// @param segments in order; the restore point is in the last one, or at its end
+/// @param segments the segments in the order of the log. The restore point lies within the last one
+///     or at its end
 public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segments, RestorePoint restorePoint) {
     public RestorePlan {
         segments = List.copyOf(segments);
     }
 
-    /// @throws BackupException if something is missing; the message lists the possible restore
-    ///     points
+    /// Plans the restore to a point.
+    ///
+    /// @throws BackupException if the backup does not cover that point. The message says which
+    ///     restore points are possible
     public static RestorePlan to(RestorePoint restorePoint, BackupCatalog backupCatalog) throws BackupException {
         return switch (restorePoint) {
             case RestorePoint.Latest _ -> latest(restorePoint, backupCatalog);
@@ -26,7 +29,8 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
         };
     }
 
-    /// The time at which everything in the last segment, or in the full backup, was applied.
+    /// Returns the timestamp of the last segment, or of the full backup if there is no segment. All
+    /// restored entries had been applied by then.
     public Instant time() {
         return segments.isEmpty() ? fullBackup.time() : segments.getLast().time();
     }
@@ -46,8 +50,8 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
         Route route = new Route(backupCatalog.withSegments(each -> !each.time().isAfter(time)), full);
         route.walk(any -> true);
         RestorePlan plan = new RestorePlan(full, route.segments, restorePoint);
-        // If the next segment is missing, its entries may have been applied before the requested
-        // time, unless the plan ends exactly at that time.
+        // Refuse if a gap follows, because the missing entries may have been applied before the requested time.
+        // That is impossible only if the plan ends exactly at that time.
         if (!plan.time().equals(time)) {
             Route on = new Route(backupCatalog, full, plan.endIndex());
             if (on.segmentIterator.next() == null) {
@@ -59,8 +63,8 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
 
     private static RestorePlan revision(RestorePoint restorePoint, long revision, BackupCatalog backupCatalog)
             throws BackupException {
-        // Not a later full backup of the same revision: it may contain more leases or users, and the
-        // same request must always give the same result.
+        // Prefer an earlier full backup to one at exactly this revision. The latter may contain later changes of
+        // leases or users, and the same request must always restore the same state.
         FullBackupName exact = backupCatalog.fullBackups().keySet().stream()
                 .filter(each -> each.revision() == revision)
                 .findFirst()
@@ -114,7 +118,7 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
         return found;
     }
 
-    /// The log segments from a full backup on, and how far they reach.
+    /// Collects the consecutive log segments that follow a full backup.
     private static final class Route {
         private final BackupCatalog backupCatalog;
         private final FullBackupName full;
@@ -131,8 +135,8 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
             this.segmentIterator = new SegmentIterator(backupCatalog, from);
         }
 
-        /// Adds segments while the condition holds for the last one; returns whether it failed for
-        /// one.
+        /// Adds segments until one is added for which `isInsufficient` is false, and then returns
+        /// true. Returns false if the segments run out first.
         boolean walk(Predicate<LogSegmentName> isInsufficient) {
             for (LogSegmentName each = segmentIterator.next(); each != null; each = segmentIterator.next()) {
                 segments.add(each);
@@ -158,7 +162,9 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
             return segments.isEmpty() ? full.time() : segments.getLast().time();
         }
 
-        /// @throws BackupException if more of the log was archived after a gap
+        /// Checks that the consecutive segments reach the end of the backup.
+        ///
+        /// @throws BackupException if the backup continues after a gap
         void refuseGap() throws BackupException {
             long end = end();
             LogSegmentName beyond = segmentIterator.firstAfterGap();

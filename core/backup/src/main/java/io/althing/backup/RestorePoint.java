@@ -2,7 +2,7 @@ package io.althing.backup;
 
 import java.time.Instant;
 
-/// The state of a cluster to restore.
+/// Selects which past state of a cluster to restore.
 public sealed interface RestorePoint {
     /// The latest archived state.
     record Latest() implements RestorePoint {}

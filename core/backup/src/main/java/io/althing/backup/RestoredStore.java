@@ -11,9 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Restores the store of a cluster: a full backup, and the log entries after it up to the restore
-/// point, applied as by members. Everything is verified: the hashes of the objects, the hash chain
-/// of the log, and the state hash after each segment.
+/// A store that is restored from a backup. It loads a full backup, and applies the later log
+/// entries up to the restore point, in the same way as a member. It verifies the hash of each
+/// object, the hash chain of the log, and the state hash wherever a segment records one.
 public final class RestoredStore implements AutoCloseable {
     private final Backup backup;
     private final RestorePlan plan;
@@ -31,8 +31,10 @@ public final class RestoredStore implements AutoCloseable {
         this.term = logReplay.store().applied().term();
     }
 
-    /// @param directory empty; useless after a failure
-    /// @param modules the state machine modules that requests in the log may be for
+    /// Restores a store according to a plan. The caller must close the result.
+    ///
+    /// @param directory must be empty. After a failure, its content is unusable
+    /// @param modules the state machine modules that the requests in the log may address
     /// @throws BackupException if anything in the backup is damaged or inconsistent
     public static RestoredStore of(
             Backup backup, RestorePlan plan, EngineDirectory directory, StateMachineModules modules)
@@ -98,7 +100,9 @@ public final class RestoredStore implements AutoCloseable {
         }
     }
 
-    /// Logs with the same term at an index have the same entries before it (Raft §5.3).
+    /// Checks that a segment continues the log that has been restored so far, by its term and by
+    /// the hash chain. Logs with the same term at an index have the same entries up to that index
+    /// (Raft §5.3).
     private void check(String what, LogSegment logSegment, long termAtPosition, byte[] reached) throws BackupException {
         boolean isChained = link == null || logSegment.startsChain() || Arrays.equals(link, reached);
         if (termAtPosition != term || !isChained) {
@@ -139,7 +143,7 @@ public final class RestoredStore implements AutoCloseable {
         return logReplay.store();
     }
 
-    /// The time at which everything in the last segment was applied.
+    /// Returns a time by which the original cluster had applied all restored entries.
     public Instant time() {
         return plan.time();
     }

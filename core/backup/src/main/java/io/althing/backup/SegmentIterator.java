@@ -4,14 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Iterates over the segments of a log from an index on. Segments of two leaders can overlap; of
-/// those the one with the highest last index is used.
+/// Iterates over the consecutive log segments after a given index. The segments of two leaders can
+/// overlap; then the iterator picks the one that reaches furthest.
 final class SegmentIterator {
     private final List<LogSegmentName> segments;
     private int next;
     private long end;
 
-    /// @param from the last entry that is already restored
+    /// Creates an iterator over the segments in the catalog.
+    ///
+    /// @param from the index of the last entry that is already restored
     SegmentIterator(BackupCatalog backupCatalog, long from) {
         this.segments = new ArrayList<>(backupCatalog.segments().keySet());
         this.end = from;

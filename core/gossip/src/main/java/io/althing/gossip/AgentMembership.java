@@ -9,11 +9,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Decides which news about agents are true, and how long a suspicion lasts (SWIM §4.2).
+/// Applies status updates to the table of agents. It decides which updates are newer than what is
+/// known, and declares a suspected agent failed when its time is up (SWIM §4.2).
 final class AgentMembership {
     private final GossipState state;
     private final SortedMap<String, Suspicion> suspicions = new TreeMap<>();
-    /// When agents failed or left.
+    /// For each agent that has failed or left, the time at which this agent learned of it.
     private final SortedMap<String, Long> endedNanos = new TreeMap<>();
     private final Consumer<Agent> onFailed;
     private boolean isJoining;
@@ -52,7 +53,9 @@ final class AgentMembership {
         }
     }
 
-    /// @param from the agent that found it out
+    /// Applies an update about an agent if it is new, and queues it to be passed on.
+    ///
+    /// @param from the name of the agent that made the observation
     void update(Agent news, String from) {
         if (state.isSelf(news.name())) {
             updateSelf(news);
@@ -99,7 +102,7 @@ final class AgentMembership {
             return;
         }
         if (news.incarnation() < self.incarnation()) {
-            // Another agent suspects this one and does not know that it denied an earlier suspicion.
+            // The sender has missed that this agent refuted the suspicion, so broadcast the current state again.
             if (news.status() != AgentStatus.ALIVE && !state.broadcasts.contains(self.name())) {
                 state.broadcasts.add(new GossipMessage.Update(self, self.name()));
             }
@@ -119,10 +122,10 @@ final class AgentMembership {
         }
     }
 
-    /// Takes over what another agent knows. Its failures become suspicions here, so that the agents
-    /// can still deny them.
+    /// Merges another agent's table into this one. An agent that the other table lists as failed,
+    /// but that is live here, only becomes a suspect, so that it can still refute the failure.
     void merge(Iterable<Agent> others) {
-        // What an agent learns when it joins is news to itself only.
+        // While this agent is joining, it does not broadcast what it learns, because the others already know it.
         isJoining = state.agents.size() == 1;
         for (Agent other : others) {
             Agent known = state.agents.get(other.name());
@@ -134,7 +137,7 @@ final class AgentMembership {
         isJoining = false;
     }
 
-    /// Whether updates are still sent to an agent.
+    /// Returns whether updates are still sent to an agent: it is live, or it failed only recently.
     boolean isContacted(Agent agent) {
         Long ended = endedNanos.get(agent.name());
         return ended == null

@@ -11,10 +11,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// All agents that one agent knows, in a ring that is ordered by the hash of their names.
+/// All agents that one agent knows, arranged in a ring that is ordered by the hash of their names.
 ///
-/// Immutable, so other threads can read it at any time. A changed table shares all but one of its
-/// chunks with the old one. A simulation of 10,000 agents needs this: their tables differ little.
+/// The table is immutable, so other threads can read it at any time. A changed table shares all but
+/// one of its chunks with the old one. This keeps a simulation of 10,000 agents within memory,
+/// because their tables differ little.
 public final class AgentTable extends AbstractCollection<Agent> {
     public static final AgentTable EMPTY = new AgentTable(new Agent[0][], 0, 0);
 
@@ -32,7 +33,7 @@ public final class AgentTable extends AbstractCollection<Agent> {
         this.liveCount = liveCount;
     }
 
-    /// @param agents with different names
+    /// Creates a table of the given agents, whose names must be distinct.
     public static AgentTable of(Collection<Agent> agents) {
         List<Agent> sorted = new ArrayList<>(agents);
         sorted.sort(Comparator.comparing(Agent::name, ORDER));
@@ -46,8 +47,8 @@ public final class AgentTable extends AbstractCollection<Agent> {
         return new AgentTable(chunks.toArray(Agent[][]::new), sorted.size(), live);
     }
 
-    /// Mixes the bits of the hash: names that differ only in their last digit are often in one
-    /// rack.
+    /// Hashes a name with extra mixing, so that similar names are not adjacent in the ring. Agents
+    /// whose names differ only in the last digit are often in the same rack.
     private static int hash(String name) {
         int mixed = name.hashCode() * 0x9E3779B9;
         return (mixed ^ (mixed >>> 15)) * 0x85EBCA6B;
@@ -58,7 +59,7 @@ public final class AgentTable extends AbstractCollection<Agent> {
         return size;
     }
 
-    /// How many agents take part, as far as is known.
+    /// Returns the number of agents that are alive or only suspected.
     public int liveCount() {
         return liveCount;
     }
@@ -116,7 +117,7 @@ public final class AgentTable extends AbstractCollection<Agent> {
         return rest.length > 0 ? replaced(index, size - 1, live, rest) : replaced(index, size - 1, live);
     }
 
-    /// Returns a table with other chunks in the place of one.
+    /// Returns a table in which the chunk at `index` is replaced by `others`.
     private AgentTable replaced(int index, int newSize, int newLiveCount, Agent[]... others) {
         Agent[][] changed = new Agent[chunks.length - 1 + others.length][];
         System.arraycopy(chunks, 0, changed, 0, index);
@@ -125,7 +126,8 @@ public final class AgentTable extends AbstractCollection<Agent> {
         return new AgentTable(changed, newSize, newLiveCount);
     }
 
-    /// The last chunk that begins before or at the name, or the first one.
+    /// Returns the index of the chunk where a name belongs: the last chunk that begins at or before
+    /// the name, or else the first chunk.
     private int chunkOf(String name) {
         int low = 0;
         int high = chunks.length - 1;
@@ -140,7 +142,8 @@ public final class AgentTable extends AbstractCollection<Agent> {
         return low;
     }
 
-    /// The position of the name, or -1 minus the position where it belongs.
+    /// Returns the position of the name in the chunk or, if it is missing, `-(insertion point) -
+    /// 1`.
     private static int positionIn(Agent[] chunk, String name) {
         int low = 0;
         int high = chunk.length - 1;
@@ -182,7 +185,7 @@ public final class AgentTable extends AbstractCollection<Agent> {
         return null;
     }
 
-    /// The next eligible agents after a name, in the order of the ring.
+    /// Returns up to `count` eligible agents that follow the given name in the ring.
     List<Agent> successors(String name, int count, Predicate<Agent> isEligible) {
         List<Agent> found = new ArrayList<>(count);
         if (size == 0) {

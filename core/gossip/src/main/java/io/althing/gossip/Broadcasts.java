@@ -9,8 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Updates that this agent passes on, with free space of any packet (SWIM §4.1). Those that were
-/// sent least go first. A newer update about an agent replaces the older one.
+/// The queue of status updates that this agent spreads by adding them to the free space of outgoing
+/// packets (SWIM §4.1). The updates that were sent least often go first. A newer update about an
+/// agent replaces the older one.
 final class Broadcasts {
     private static final Comparator<Broadcast> ORDER = Comparator.comparingInt(Broadcast::transmissions)
             .thenComparing(Broadcast::number, Comparator.reverseOrder());
@@ -19,7 +20,9 @@ final class Broadcasts {
     private final TreeSet<Broadcast> queue = new TreeSet<>(ORDER);
     private long lastNumber;
 
-    /// @param number greater for later ones
+    /// A queued update.
+    ///
+    /// @param number a sequence number, which is greater for updates that were added later
     private record Broadcast(GossipMessage.Update update, int sizeBytes, int transmissions, long number) {}
 
     void add(GossipMessage.Update update) {
@@ -48,10 +51,10 @@ final class Broadcasts {
         return byAgent.containsKey(agent);
     }
 
-    /// Returns updates for one packet, and counts them as sent once more.
+    /// Returns the updates for one packet, and counts a transmission for each of them.
     ///
-    /// @param spaceBytes free space of the packet
-    /// @param transmissionsMax an update is dropped when it was sent that often
+    /// @param spaceBytes the free space in the packet
+    /// @param transmissionsMax an update leaves the queue after this many transmissions
     List<GossipMessage.Update> take(int spaceBytes, int transmissionsMax) {
         if (queue.isEmpty()) {
             return List.of();

@@ -10,15 +10,17 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Has a failure recorded once, and only when a majority of witnesses found it. The witnesses of an
-/// agent are its successors in the ring of names.
+/// Decides when the failure of an agent is written to the registry, and by which agent. The
+/// *witnesses* of an agent are the next five agents in the ring of names. A failure is recorded
+/// only if a majority of the witnesses have detected it.
 ///
-/// Witnesses that seem to have failed still count until the registry has recorded it. Therefore an
-/// agent without a network, for which all others have failed, has no majority.
+/// A witness that seems to have failed still counts until the registry has recorded its failure. So
+/// an agent that has lost its network, and believes that all others have failed, never has a
+/// majority.
 final class FailureVotes {
     private static final int WITNESSES = 5;
 
-    /// Until the next witness tries, in probe intervals.
+    /// How many probe intervals a witness has to record a failure before the next witness tries.
     private static final int RECORD_INTERVALS = 5;
 
     private final GossipState state;
@@ -49,7 +51,8 @@ final class FailureVotes {
         }
     }
 
-    /// Called once in a probe interval. Votes are sent again each time, since packets can be lost.
+    /// Sends this agent's votes and counts the received ones. Called once per probe interval. The
+    /// votes are sent again each time, because packets can be lost.
     void tick() {
         ballots.values().removeIf(ballot -> !ballot.failed.equals(state.agents.get(ballot.failed.name())));
         ballots.values().forEach(this::vote);
@@ -77,7 +80,7 @@ final class FailureVotes {
             }
         }
         if (2 * votes > witnesses.size()) {
-            // The first live witness records it. The others take their turns if that takes too long.
+            // The first live witness records the failure. If that takes too long, the other witnesses take turns.
             if (ballot.intervalsWithMajority / RECORD_INTERVALS % live.size() == live.indexOf(state.self.name())
                     && ballot.intervalsWithMajority % RECORD_INTERVALS == 0) {
                 state.add(new GossipEffect.RecordFailure(failed));

@@ -6,11 +6,11 @@ import io.althing.gossip.message.GossipMessage;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// The gossip protocol of one agent. Used by one thread only.
+/// The gossip protocol of one agent. Not thread-safe.
 ///
-/// This class dispatches each input, passes updates on, and begins exchanges of tables. [Probing]
-/// finds agents that do not answer, [AgentMembership] decides what is true, [FailureVotes] has failures
-/// recorded.
+/// This class dispatches each input, spreads updates, and starts the exchanges of whole tables.
+/// [Probing] finds agents that do not answer. [AgentMembership] keeps the status of each agent.
+/// [FailureVotes] decides when a failure is written to the registry.
 public final class Gossip {
     private final GossipState state;
     private final AgentMembership membership;
@@ -21,9 +21,11 @@ public final class Gossip {
     private long nextExchangeNanos;
     private boolean isLeaving;
 
-    /// @param address `host:port` where other agents reach this one
-    /// @param random a generator of its own
-    /// @param known agents from an earlier run, or none
+    /// Creates the protocol state of the agent `name`.
+    ///
+    /// @param address the `host:port` at which other agents reach this one
+    /// @param random a random generator that nothing else uses
+    /// @param known the agents that were known before a restart; may be empty
     /// @param nowNanos the current time on the monotonic clock that [#step] uses
     public Gossip(
             String name,
@@ -33,7 +35,7 @@ public final class Gossip {
             AgentTable known,
             long nowNanos) {
         Agent earlier = known.get(name);
-        // Raised when others know a higher one.
+        // This incarnation may be outdated. It is raised later if other agents report a higher one.
         Agent self = new Agent(name, address, earlier == null ? 0 : earlier.incarnation(), AgentStatus.ALIVE);
         this.state = new GossipState(self, options, random, known, nowNanos);
         this.votes = new FailureVotes(state);
@@ -53,13 +55,14 @@ public final class Gossip {
         return state.self;
     }
 
-    /// 0 if this agent seems to work well; greater if its own CPU or network seems to be the reason
-    /// that probes fail.
+    /// Returns this agent's health score. It is 0 if the agent seems to work well, and higher if
+    /// its own CPU or network seems to be the reason why probes fail.
     public int localHealth() {
         return state.localHealth.score();
     }
 
-    /// When the next [GossipInput.Tick] is due, if nothing else happens before.
+    /// Returns the monotonic time at which the caller must send the next [GossipInput.Tick], unless
+    /// another input comes first.
     public long wakeNanos() {
         long wake = relays.wakeNanos();
         if (!isLeaving) {
@@ -126,7 +129,8 @@ public final class Gossip {
         }
     }
 
-    /// Sends updates to random agents, and to those that failed a short time ago: they may deny it.
+    /// Sends the queued updates to a few random agents. Recently failed agents can be among them,
+    /// so that they get the chance to refute their failure.
     private void gossip() {
         if (state.broadcasts.isEmpty() || nextGossipNanos > state.nowNanos) {
             return;
@@ -137,7 +141,8 @@ public final class Gossip {
         }
     }
 
-    /// Begins an exchange of tables with a random agent. It finds what lost packets left out.
+    /// Starts an exchange of whole tables with a random agent, if one is due. This repairs what
+    /// lost packets have left out.
     private void exchange() {
         if (nextExchangeNanos > state.nowNanos) {
             return;
@@ -147,7 +152,8 @@ public final class Gossip {
         for (Agent agent : state.pick(1, each -> each.status() == AgentStatus.ALIVE)) {
             state.add(new GossipEffect.Exchange(agent.address()));
         }
-        // One attempt for all live agents together: else thousands would try to reach one that failed.
+        // Sometimes also try a failed agent. The probability is chosen so that all live agents together make about
+        // one attempt per failed agent, instead of thousands.
         int failed = state.agents.size() - state.agents.liveCount();
         if (failed > 0 && state.random.nextInt(state.agents.liveCount()) < failed) {
             state.pick(1, each -> !each.status().isLive() && each.status() != AgentStatus.LEFT)

@@ -16,17 +16,20 @@ public sealed interface GossipEffect {
     /// An agent joined, is suspected, failed, left or came back.
     record Changed(Agent agent) implements GossipEffect {}
 
-    /// A majority of witnesses found that the agent failed: record it in the registry, unless
-    /// another witness was faster, and report [GossipInput.FailureRecorded]. Repeated until then.
+    /// A majority of witnesses have found that the agent failed. The caller must record this in the
+    /// registry, unless another witness already has, and then report [GossipInput.FailureRecorded].
+    /// This effect is repeated until then.
     record RecordFailure(Agent agent) implements GossipEffect {}
 
-    /// Others took this agent for failed, and learn now that it is not.
+    /// Other agents had declared this agent failed or gone, and it is now announcing that it is
+    /// alive.
     record Refuted(Agent self) implements GossipEffect {}
 
-    /// An agent with the name of this one has another address. Once after a move this is normal;
-    /// otherwise two agents have the same name.
+    /// Gossip lists this agent's name with another address. That is normal once after the agent has
+    /// moved. Otherwise two agents have the same name.
     record NameConflict(String address) implements GossipEffect {}
 
-    /// Enough agents know that this one leaves.
+    /// The announcement that this agent is leaving has been sent often enough, so the agent can
+    /// stop.
     record LeaveSent() implements GossipEffect {}
 }

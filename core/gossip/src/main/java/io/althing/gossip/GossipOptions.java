@@ -2,29 +2,30 @@ package io.althing.gossip;
 
 import java.util.concurrent.TimeUnit;
 
-/// Times and limits of one agent. All agents should have the same.
+/// The timing and the limits of the gossip protocol. All agents should use the same values.
 ///
-/// @param probeIntervalNanos each agent probes one other in this time (SWIM §3.1: protocol period)
-/// @param probeTimeoutNanos without an answer in this time, others are asked to probe the agent,
-///     too; longer than most round trips (SWIM §3.1)
-/// @param indirectProbes how many others (SWIM §3.1: k)
-/// @param suspicionMultiplier the shortest time of a suspicion is this times log10 of the number of
-///     agents, in probe intervals (SWIM §4.2; Lifeguard, section IV-B: alpha)
-/// @param suspicionMaxMultiplier a suspicion of one agent alone lasts this many times as long
-///     (Lifeguard, section IV-B: beta)
-/// @param gossipIntervalNanos time between packets that carry only updates
-/// @param gossipFanout how many agents receive them
-/// @param retransmitMultiplier an update is sent this times log10 of the number of agents (SWIM
-///     §4.1: lambda)
-/// @param exchangeIntervalNanos time between exchanges of whole tables, for up to 32 agents. It
-///     grows with their number, so that the load stays the same
-/// @param localHealthMax by how much an agent at most multiplies its times when it seems to be slow
-///     itself (Lifeguard, section IV-A: S)
-/// @param failedContactNanos updates are still sent to a failed agent for this time, so that it can
-///     deny that it failed
-/// @param forgetNanos an agent that failed or left is forgotten after this time. Until then agents
-///     try to reach the failed ones, so that two parts of a network find each other again
-/// @param packetBytesMax less than a packet of Ethernet, which would be split otherwise
+/// @param probeIntervalNanos the time between two probes of one agent (SWIM §3.1: protocol period)
+/// @param probeTimeoutNanos if a ping has no answer after this time, other agents are asked to
+///     probe the target. It should be longer than most round trips (SWIM §3.1)
+/// @param indirectProbes how many other agents are asked (SWIM §3.1: k)
+/// @param suspicionMultiplier a suspicion lasts at least this many probe intervals, times log10 of
+///     the number of agents (SWIM §4.2; Lifeguard, section IV-B: alpha)
+/// @param suspicionMaxMultiplier a suspicion that no other agent confirms lasts this many times the
+///     minimum (Lifeguard, section IV-B: beta)
+/// @param gossipIntervalNanos the time between packets that carry only updates
+/// @param gossipFanout how many agents receive such a packet each time
+/// @param retransmitMultiplier each update is sent this many times log10 of the number of agents
+///     (SWIM §4.1: lambda)
+/// @param exchangeIntervalNanos the time between exchanges of whole tables, for up to 32 agents.
+///     With more agents the time grows, to limit the load
+/// @param localHealthMax the largest factor by which an agent stretches its probe times when it
+///     seems to be slow itself (Lifeguard, section IV-A: S)
+/// @param failedContactNanos how long updates are still sent to a failed agent, so that it can
+///     refute its failure
+/// @param forgetNanos how long a failed or departed agent is remembered. Until then, agents try to
+///     reach the failed ones, so that the two sides of a network partition find each other again
+/// @param packetBytesMax the maximum size of a packet. It should fit into one Ethernet frame, to
+///     avoid fragmentation
 public record GossipOptions(
         long probeIntervalNanos,
         long probeTimeoutNanos,
@@ -57,7 +58,7 @@ public record GossipOptions(
 
     private static final int EXCHANGE_AGENTS = 32;
 
-    /// How often an update is sent in all.
+    /// Returns how many times an agent sends each update, in a cluster of this size.
     int transmissions(int agents) {
         return retransmitMultiplier * (int) Math.ceil(Math.log10(agents + 1));
     }

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/// What the rules of one agent share, and the effects of the current step.
+/// The mutable state that all parts of one agent's protocol share. It also collects the effects of
+/// the current step.
 final class GossipState {
     final GossipOptions options;
     final RandomGenerator random;
@@ -28,7 +29,7 @@ final class GossipState {
         this.nowNanos = nowNanos;
         this.self = self;
         this.agents = known.with(self);
-        // Answers to pings of an earlier run must not count.
+        // Start at a random number, so that late answers to pings from before a restart are not accepted.
         this.lastSequence = random.nextInt(1 << 20);
     }
 
@@ -36,7 +37,7 @@ final class GossipState {
         return name.equals(self.name());
     }
 
-    /// A number for a ping, used for no other one.
+    /// Returns a new sequence number for a ping.
     long nextSequence() {
         lastSequence++;
         return lastSequence;

@@ -1,8 +1,8 @@
 package io.althing.gossip;
 
-/// How well this agent itself works, judged by its probes (Lifeguard, section IV-A). An agent that
-/// has no CPU or network would otherwise take healthy agents for failed. It gives them more time
-/// instead.
+/// Estimates how well this agent itself is working, from the results of its probes (Lifeguard,
+/// section IV-A). An agent that is short of CPU or has network trouble would wrongly suspect
+/// healthy agents. With a bad score it therefore waits longer for answers.
 final class LocalHealth {
     private final int max;
     private int score;
@@ -15,12 +15,14 @@ final class LocalHealth {
         change(-1);
     }
 
-    /// @param missing how many messages did not arrive that a healthy agent would have received
+    /// Worsens the score after a failed probe.
+    ///
+    /// @param missing how many expected messages did not arrive
     void messagesMissed(int missing) {
         change(missing);
     }
 
-    /// Others suspected this agent.
+    /// Worsens the score because other agents have suspected this one.
     void suspected() {
         change(1);
     }
@@ -29,7 +31,7 @@ final class LocalHealth {
         score = Math.clamp(score + difference, 0, max - 1);
     }
 
-    /// 0 is healthy.
+    /// Returns the score: 0 means healthy, and higher is worse.
     int score() {
         return score;
     }

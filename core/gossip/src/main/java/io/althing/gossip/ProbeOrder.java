@@ -3,12 +3,12 @@ package io.althing.gossip;
 import io.althing.gossip.message.Agent;
 import org.jspecify.annotations.Nullable;
 
-/// The order in which an agent probes the others: each once in a round, in another order in each
-/// round. So each failure is found within two rounds (SWIM §4.3).
+/// Chooses the next agent to probe. Each round probes every agent once, in a new random order. So
+/// this agent probes a failed agent within two rounds (SWIM §4.3).
 ///
-/// A round visits the table in steps of random length, which has no common divisor with the number
-/// of agents. It needs no shuffled copy of the table. An agent that joins can shift others by one
-/// place; the next round includes them.
+/// A round walks through the table with a random stride that is coprime to the number of agents, so
+/// it needs no shuffled copy of the table. A joining agent can shift others by one position; an
+/// agent that is missed because of this is probed in the next round.
 final class ProbeOrder {
     private final GossipState state;
     private int roundSize;
@@ -20,7 +20,7 @@ final class ProbeOrder {
         this.state = state;
     }
 
-    /// Returns null if there is no other live agent.
+    /// Returns the next agent to probe, or null if there is no other live agent.
     @Nullable
     Agent next() {
         for (int i = 2 * state.agents.size(); i > 0; i--) {

@@ -5,19 +5,23 @@ import java.util.Iterator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Probes that this agent makes for others (SWIM §3.1).
+/// Performs indirect probes: pings an agent at the request of another agent, and reports the result
+/// (SWIM §3.1).
 final class ProbeRelays {
-    /// The response must arrive before the probe of the other agent ends (Lifeguard, section IV-A).
+    /// The fraction of the probe timeout after which a `Nack` is sent. It is below 1, so that the
+    /// `Nack` arrives before the requester's probe ends (Lifeguard, section IV-A).
     private static final double NACK_PART_OF_TIMEOUT = 0.8;
 
-    /// More are ignored.
+    /// The maximum number of indirect probes in progress. Further requests are ignored.
     private static final int RELAYS_MAX = 1_000;
 
     private final GossipState state;
     private final SortedMap<Long, Relay> relays = new TreeMap<>();
 
-    /// @param requester the address of the agent that asked
-    /// @param sequence that of its request
+    /// An indirect probe in progress.
+    ///
+    /// @param requester the address of the agent that requested it
+    /// @param sequence the sequence number of that request
     private record Relay(String requester, long sequence, long nackNanos) {}
 
     ProbeRelays(GossipState state) {

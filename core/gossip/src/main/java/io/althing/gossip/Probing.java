@@ -6,8 +6,8 @@ import io.althing.gossip.message.GossipMessage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds agents that do not answer: pings one after another, and asks others to ping an agent
-/// before it is suspected (SWIM §3.1).
+/// Detects agents that do not answer. It pings one agent per probe interval. If there is no answer,
+/// it asks other agents to ping the target before it suspects the target (SWIM §3.1).
 final class Probing {
     private final GossipState state;
     private final ProbeOrder order;
@@ -47,7 +47,8 @@ final class Probing {
         return probe != null && probe.awaitsTimeout() ? Math.min(nextProbeNanos, probe.timeoutNanos) : nextProbeNanos;
     }
 
-    /// Returns whether a probe interval has ended.
+    /// Handles the timeouts of the current probe, and starts the next probe when it is due. Returns
+    /// whether a new probe interval has begun.
     boolean tick() {
         if (probe != null && probe.awaitsTimeout() && probe.timeoutNanos <= state.nowNanos) {
             askOthers(probe);
@@ -73,8 +74,8 @@ final class Probing {
         probe = new Probe(target, state.nextSequence(), state.nowNanos + timeout);
         GossipMessage ping = new GossipMessage.Ping(probe.sequence, target.name());
         if (target.status() == AgentStatus.SUSPECT) {
-            // It learns of the suspicion first from those that suspect it, and denies it at once
-            // (Lifeguard, section IV-C).
+            // Include the suspicion in the ping, so that the target can refute it at once (Lifeguard, section
+            // IV-C).
             state.send(target.address(), ping, new GossipMessage.Update(target, state.self.name()));
         } else {
             state.send(target.address(), ping);
@@ -94,7 +95,8 @@ final class Probing {
     }
 
     private void fail(Probe current) {
-        // Agents that were asked answer in any case. If they are silent, the problem is probably here.
+        // The agents that were asked to probe always reply, if only with a Nack. If they are silent too, the
+        // problem probably lies with this agent.
         state.localHealth.messagesMissed(current.asked == 0 ? 1 : current.asked - current.nacks);
         onUnanswered.accept(current.target);
     }

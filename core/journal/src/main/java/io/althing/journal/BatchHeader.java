@@ -4,16 +4,16 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The header of a batch: its length, and up to which offset the segment was known to be synced
-/// when the batch was written.
+/// The first record of each batch. It holds the length of the batch, and the offset up to which the
+/// segment had been synced when the batch was written.
 ///
-/// The synced offset tells a torn tail from corruption: damage below the synced offset of a later
-/// batch hit acknowledged data. A header must also be found behind damage, where the chain of
-/// checksums is broken. Therefore its payload carries a marker and its own checksum, bound to
-/// segment and offset.
+/// The synced offset distinguishes an incomplete last write from corruption: if a later batch says
+/// that a damaged place had been synced, acknowledged data is lost. So recovery must find headers
+/// even after a damaged place, where the chain of checksums is broken. For that, a header has a
+/// marker and a checksum of its own, which also covers its segment and offset.
 ///
-/// @param bytes length of the batch's records after the header
-/// @param durableThrough offset in the same segment up to which everything was synced before
+/// @param bytes the length of the batch's records after the header
+/// @param durableThrough the offset in the same segment up to which everything had been synced
 record BatchHeader(long sequence, int bytes, long durableThrough) {
     static final int PAYLOAD_BYTES = 4 + 8 + 4 + 8 + 4;
     static final int RECORD_BYTES = JournalRecord.OVERHEAD_BYTES + PAYLOAD_BYTES;
@@ -35,8 +35,10 @@ record BatchHeader(long sequence, int bytes, long durableThrough) {
         return new BatchHeader(in.getLong(), in.getInt(), in.getLong());
     }
 
-    /// Searches for a header behind damage, from position `from` of a buffer that holds the segment
-    /// from its offset 0 on.
+    /// Searches for the next valid batch header at or after the offset `from`, without relying on
+    /// the chain of checksums. Returns null if there is none.
+    ///
+    /// @param segmentBytes the content of the segment, from its beginning
     static @Nullable Found find(ByteBuffer segmentBytes, int from, long segment) {
         for (int at = from; at + RECORD_BYTES <= segmentBytes.limit(); at++) {
             if (segmentBytes.getInt(at + PAYLOAD_AT) == MARK

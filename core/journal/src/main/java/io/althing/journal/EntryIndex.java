@@ -3,10 +3,14 @@ package io.althing.journal;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The location of each entry in the segments. The writer changes it while other threads read
-/// through [Journal#read], so it has its own lock. No other lock is taken while it is held.
+/// Maps the index of each log entry to its location in the segments. The writer changes it while
+/// other threads read through [Journal#read], so it has its own lock. No other lock is taken while
+/// that lock is held.
 final class EntryIndex {
-    /// @param length of the record
+    /// The place of an entry's record on disk.
+    ///
+    /// @param length the size of the whole record in bytes
+    /// @param chain the checksum of the previous record, which is needed to verify this one
     record Location(JournalSegment journalSegment, int offset, int length, int chain) {}
 
     private final List<Location> locations = new ArrayList<>();
@@ -21,7 +25,7 @@ final class EntryIndex {
         return firstIndex + locations.size() - dropped;
     }
 
-    /// Sets the location of the entry at `index`; everything after it is removed.
+    /// Sets the location of the entry at `index`, and forgets all entries after it.
     synchronized void put(long index, Location location) {
         truncate(index);
         if (locations.size() == dropped) {
@@ -43,7 +47,7 @@ final class EntryIndex {
             dropped++;
         }
         firstIndex = Math.max(firstIndex, index);
-        // Removing them only when half are dropped keeps this cheap.
+        // Shrink the list only when more than half of it is dropped, so that the cost per entry stays constant.
         if (dropped > locations.size() / 2) {
             locations.subList(0, dropped).clear();
             dropped = 0;
@@ -56,8 +60,8 @@ final class EntryIndex {
         firstIndex = nextIndex;
     }
 
-    /// Returns the locations of entries from `index` on: at least one if there is one, then up to
-    /// `maxBytes`.
+    /// Returns the locations of the entries from `index` on, up to a total size of `maxBytes`. The
+    /// first entry is returned even if it is larger.
     synchronized List<Location> from(long index, int maxBytes) {
         List<Location> found = new ArrayList<>();
         if (index < firstIndex) {
@@ -75,7 +79,8 @@ final class EntryIndex {
         return found;
     }
 
-    /// Returns the oldest segment that holds an entry, or `newest` if there is none.
+    /// Returns the number of the oldest segment that holds a needed entry, or `newest` if there is
+    /// no entry.
     synchronized long firstSegment(long newest) {
         return dropped < locations.size()
                 ? locations.get(dropped).journalSegment.number()

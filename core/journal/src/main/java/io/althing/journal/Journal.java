@@ -16,16 +16,15 @@ import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A member's durable log. One thread appends, syncs, compacts and resets; [#read] may be called
-/// from any thread.
+/// A member's durable Raft log. One thread appends, syncs, compacts and resets. Any thread may call
+/// [#read].
 ///
-/// Any [java.io.IOException] on the writing side leaves the journal unusable ([JournalWriteError]):
-/// the process must halt, because after a failed fsync nothing can be known about what the disk
-/// holds.
+/// If a write fails, the journal throws [JournalWriteError] and becomes unusable. The process must
+/// then halt, because after a failed fsync it is unknown what the disk holds.
 ///
-/// Files: segments `<number>.journal`, each a [SegmentHeader] and batches of [JournalRecord]s with
-/// a [BatchHeader]. Every segment starts with the journal's start and hard state at that time, so
-/// older segments can be deleted whole.
+/// The files are segments named `<number>.journal`. Each has a [SegmentHeader], followed by batches
+/// of [JournalRecord]s that begin with a [BatchHeader]. Every segment first repeats the log's start
+/// position, and the current term and vote, so that older segments can be deleted as a whole.
 public final class Journal implements AutoCloseable {
     private final Disk disk;
     private volatile UnaryOperator<LogEntry> readFilter = UnaryOperator.identity();
@@ -76,10 +75,12 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /// Opens an existing journal. A torn tail is removed; a `.broken` copy of it is kept.
+    /// Opens an existing journal. If the last write is incomplete, it is dropped, and a copy of it
+    /// is kept in a `.broken` file.
     ///
-    /// @throws JournalException if it belongs to another member or acknowledged data is damaged;
-    ///     the message is one line that names the problem, the file, the offset and what to do
+    /// @throws JournalException if the journal belongs to another member, or if acknowledged data
+    ///     is damaged. The message is one line that names the problem, the file, the offset and
+    ///     what to do
     public static Journal open(Disk disk, Path directory, JournalIdentity identity, JournalOptions options)
             throws JournalException {
         try {
@@ -90,18 +91,20 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /// From now on, `executor` prepares the file of the next segment while the current one fills,
-    /// so that the change of segments does not wait for the disk to write zeros. Without this, or
-    /// if it is not ready in time, the writer allocates the file itself. Call once, before the
-    /// first append; close the journal before the executor.
+    /// Makes `executor` prepare the file of the next segment in the background, so that switching
+    /// segments need not wait while zeros are written. If no prepared file is ready, the writer
+    /// allocates one itself.
+    ///
+    /// Call this once, before the first append. Close the journal before you shut down the
+    /// executor.
     public void prepareSegments(Executor executor) {
         SegmentPreallocator next = new SegmentPreallocator(disk, directory, options.segmentBytes(), executor);
         segmentPreallocator = next;
         writer.prepareWith(next);
     }
 
-    /// Findings of the recovery for the operator (a torn tail that was removed, and where); empty
-    /// if everything was intact.
+    /// Returns log lines for the operator about what was repaired when the journal was opened, such
+    /// as an incomplete last write that was dropped. Empty if everything was intact.
     public List<String> findings() {
         return findings;
     }
@@ -114,24 +117,26 @@ public final class Journal implements AutoCloseable {
         return state.start();
     }
 
-    /// The terms of the entries after [#start], as ascending runs.
+    /// Returns the terms of the entries after [#start], as one [TermRun] for each term, in
+    /// ascending order.
     public List<TermRun> terms() {
         return state.terms();
     }
 
-    /// Index of the last entry, or that of [#start].
+    /// Returns the index of the last entry, or the index of [#start] if the journal has no entries.
     public long lastIndex() {
         return state.lastIndex();
     }
 
-    /// Every CONFIGURATION entry after [#start], ascending.
+    /// Returns all CONFIGURATION entries after [#start], in the order of the log.
     public List<LogEntry> configurations() {
         return state.configurations();
     }
 
-    /// Writes one batch; durable only after [#sync]. If the first entry's index is not past the
-    /// end, everything from it on is replaced.
+    /// Writes one batch, which is durable only after [#sync]. If the journal already has an entry
+    /// at the first index, that entry and all later ones are replaced.
     ///
+    /// @param hardState the new term and vote; null if they are unchanged
     /// @return the number of bytes written
     public long append(@Nullable HardState hardState, List<LogEntry> entries) {
         for (LogEntry logEntry : entries) {
@@ -183,14 +188,17 @@ public final class Journal implements AutoCloseable {
         }
     }
 
-    /// Lets [#read] pass each entry through a function from now on. The files do not change.
+    /// Sets a function that [#read] applies to each entry before it returns the entry. The files do
+    /// not change.
     public void readThrough(UnaryOperator<LogEntry> filter) {
         readFilter = filter;
     }
 
-    /// Reads entries from `fromIndex` on: at least one if there is one, then up to `maxBytes`.
-    /// Empty if `fromIndex` is compacted or past the end. Safe from any thread; may miss what was
-    /// appended after the call began.
+    /// Reads the entries from `fromIndex` on, up to a total size of `maxBytes`. The first entry is
+    /// returned even if it is larger. The list is empty if `fromIndex` is compacted or past the
+    /// end.
+    ///
+    /// Thread-safe. Entries that are appended during the call may be missing.
     public List<LogEntry> read(long fromIndex, int maxBytes) throws JournalException {
         List<LogEntry> entries = new ArrayList<>();
         JournalRecord.Checksum checksum = new JournalRecord.Checksum();
@@ -199,7 +207,7 @@ public final class Journal implements AutoCloseable {
             try {
                 location.journalSegment().file().read(bytes, location.offset());
             } catch (ClosedChannelException e) {
-                // Compacted while it was read.
+                // A compaction has deleted the segment during the read.
                 return List.of();
             } catch (IOException e) {
                 throw new JournalException(
@@ -227,7 +235,8 @@ public final class Journal implements AutoCloseable {
         return entries;
     }
 
-    /// Moves the start up to `point` durably and deletes the segments without later entries.
+    /// Drops the entries up to and including `point`, durably. Segments that hold no later entry
+    /// are deleted.
     public void compact(SnapshotMetadata point) {
         write("compact", () -> {
             writer.append(List.of(PendingRecord.of(RecordKind.START, point)));
@@ -238,8 +247,8 @@ public final class Journal implements AutoCloseable {
         });
     }
 
-    /// Deletes all entries and restarts after `point`, durably and atomically: after a crash either
-    /// the old log or the new start is there.
+    /// Deletes all entries, and restarts the log after `point`. The change is durable and atomic:
+    /// after a crash, the journal has either the old log or the new start.
     public void reset(SnapshotMetadata point) {
         write("reset", () -> {
             writer.append(List.of(PendingRecord.of(RecordKind.RESET, point)));
@@ -299,8 +308,8 @@ public final class Journal implements AutoCloseable {
     @Override
     public void close() {
         write("close", () -> {
-            // An empty batch that records everything before it as synced: the next start need not
-            // write the tail again.
+            // Append an empty batch that marks everything before it as synced. The next start then need not rewrite
+            // the last batches.
             writer.sync();
             writer.append(List.of());
             writer.sync();

@@ -21,7 +21,8 @@ public final class JournalException extends Exception {
         this.isDamage = false;
     }
 
-    /// Whether acknowledged data is lost: another setting or another attempt does not help.
+    /// Returns true if acknowledged data is lost, so that neither a retry nor different settings
+    /// can help.
     public boolean isDamage() {
         return isDamage;
     }

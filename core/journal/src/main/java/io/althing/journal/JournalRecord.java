@@ -4,11 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// One record: length of the whole (4 bytes), kind (1), term (8), index (8), payload, checksum (4).
+/// One record of the journal. Its layout, with sizes in bytes, is: total length (4), kind (1), term
+/// (8), index (8), payload, checksum (4).
 ///
-/// The checksum is CRC32C over the previous record's checksum, the segment's number, the offset,
-/// and the record. So an intact record in the wrong place, or one left over from an earlier use of
-/// the space, does not pass.
+/// The checksum is a CRC32C over the previous record's checksum, the segment number, the offset and
+/// the record itself. So an intact record is still rejected if it is in the wrong place, or left
+/// over from an earlier use of the same disk space.
 record JournalRecord(RecordKind kind, long term, long index, byte[] payload, int checksum) {
     static final int OVERHEAD_BYTES = 4 + 1 + 8 + 8 + 4;
     private static final int SEED_BYTES = 4 + 8 + 8;
@@ -17,7 +18,7 @@ record JournalRecord(RecordKind kind, long term, long index, byte[] payload, int
         return OVERHEAD_BYTES + payload.length;
     }
 
-    /// Computes checksums; one per thread.
+    /// Computes the checksums of records. Not thread-safe, so each thread needs its own instance.
     static final class Checksum {
         private final CRC32C crc = new CRC32C();
         private final ByteBuffer seed = ByteBuffer.allocate(SEED_BYTES);
@@ -47,8 +48,10 @@ record JournalRecord(RecordKind kind, long term, long index, byte[] payload, int
         return value;
     }
 
-    /// Reads the record at a position of the buffer, which holds the segment from offset `base` on.
-    /// Returns null unless the record is complete and its checksum matches.
+    /// Decodes the record at position `at` of the buffer, which corresponds to `offset` in the
+    /// segment. Returns null if the record is incomplete or its checksum does not match.
+    ///
+    /// @param chain the checksum of the previous record
     static @Nullable JournalRecord decode(
             ByteBuffer in, int at, Checksum checksum, int chain, long segment, long offset, int maxBytes) {
         if (in.limit() - at < OVERHEAD_BYTES) {

@@ -10,12 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a journal's segments at start and decides whether they are intact, torn or damaged.
+/// Reads the segments of a journal when it is opened. It finds out whether they are intact, end
+/// with an incomplete write, or have lost acknowledged data.
 ///
 /// The last batches of the newest segment may exist only in the page cache: an fsync may have
-/// failed before the process stopped, and the kernel then reports lost pages as clean. So only what
-/// a later batch records as synced counts as durable. The remaining records are written again, into
-/// the next segment.
+/// failed before the process stopped, and the kernel then treats the unwritten pages as clean. So a
+/// batch counts as durable only if a later batch records it as synced. The remaining records are
+/// written again, into a new segment.
 final class JournalRecovery {
     private final Disk disk;
     private final Path directory;
@@ -26,10 +27,11 @@ final class JournalRecovery {
     final List<JournalSegment> journalSegments = new ArrayList<>();
     final List<String> findings = new ArrayList<>();
 
-    /// Records of the newest segment that must be written again.
+    /// The records of the newest segment that are not known to be durable, and must be written
+    /// again.
     final List<PendingRecord> unsyncedRecords = new ArrayList<>();
 
-    /// The last entry before [#unsyncedRecords]; null if there are none.
+    /// The position of the last entry before [#unsyncedRecords]; null if there are no such records.
     @Nullable
     LogPosition syncedTail;
 
@@ -40,7 +42,8 @@ final class JournalRecovery {
         this.options = options;
     }
 
-    /// Returns the header of the next segment.
+    /// Reads and checks all segments. Returns the header for the new segment in which writing
+    /// continues.
     SegmentHeader read() throws JournalException, IOException {
         List<String> names = names();
         if (names.isEmpty()) {
@@ -50,7 +53,7 @@ final class JournalRecovery {
         for (String name : names) {
             open(name, headers);
         }
-        // One segment at a time: all of them may be larger than the heap.
+        // Read one segment at a time, because all of them together may not fit into the heap.
         ByteBuffer buffer = ByteBuffer.allocate(largestSegmentBytes());
         int last = headers.size() - 1;
         for (int i = 0; i < last; i++) {
@@ -70,8 +73,7 @@ final class JournalRecovery {
         List<String> names = new ArrayList<>();
         for (String name : disk.list(directory)) {
             if (name.endsWith(".new")) {
-                // An unfinished segment from when the process stopped; nothing in it was
-                // acknowledged.
+                // The process stopped while it was creating this segment, so nothing in it was acknowledged.
                 disk.delete(directory.resolve(name));
             } else if (JournalSegment.isSegment(name)) {
                 names.add(name);
@@ -128,8 +130,8 @@ final class JournalRecovery {
         }
     }
 
-    /// The header of the following segment records where this one ends; up to there everything was
-    /// synced.
+    /// Reads a segment that is not the newest. The header of the following segment records where
+    /// this one ends. Everything up to there was synced, so it must be intact.
     private void readClosed(
             JournalSegment journalSegment, SegmentHeader header, ByteBuffer bytes, SegmentHeader following)
             throws JournalException {

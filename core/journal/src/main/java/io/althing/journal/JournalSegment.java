@@ -4,7 +4,7 @@ import io.althing.journal.disk.DiskFile;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/// One file of the journal, open.
+/// An open file of the journal.
 record JournalSegment(long number, Path path, DiskFile file) {
     private static final String SUFFIX = ".journal";
 

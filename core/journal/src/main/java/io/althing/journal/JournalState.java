@@ -13,8 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The result of all records so far: hard state, start, terms and configurations. Used both when
-/// records are written and when they are read at start.
+/// The state that results from all records so far: the term and vote, where the log starts, the
+/// terms of its entries, and its configurations. It is updated both when records are written and
+/// when they are read during recovery.
 final class JournalState {
     private static final byte[] NO_VOTE = {};
 
@@ -82,8 +83,8 @@ final class JournalState {
         }
     }
 
-    /// The log reached `last` when a segment was started. This matters only if the segments before
-    /// it are gone.
+    /// Handles a TAIL record, which says that the log ended at `last` when a segment was begun. It
+    /// has an effect only if the earlier segments have been deleted.
     void tail(LogPosition last) {
         if (last.index() > lastIndex) {
             missingIndex = last.index();
@@ -109,9 +110,10 @@ final class JournalState {
         configurations.clear();
     }
 
-    /// Adds an entry; everything from its index on is replaced.
+    /// Adds an entry. Existing entries with the same or a higher index are dropped.
     ///
-    /// @throws IllegalArgumentException if it leaves a gap
+    /// @throws IllegalArgumentException if the entry would leave a gap, or lies before the start of
+    ///     the log
     void apply(LogEntry logEntry) {
         long index = logEntry.index();
         if (index > lastIndex + 1 || index <= start().position().index()) {

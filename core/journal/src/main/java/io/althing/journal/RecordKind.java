@@ -6,13 +6,15 @@ import org.jspecify.annotations.Nullable;
 enum RecordKind {
     /// The first record of each append; see [BatchHeader].
     BATCH(1),
-    /// Term and vote.
+    /// Stores the member's current Raft term and its vote.
     HARD_STATE(2),
-    /// The log starts after this point.
+    /// Says that the log starts after this position, because the earlier entries are compacted.
     START(3),
-    /// Like START, and all entries before this record are gone.
+    /// Sets the start of the log like START, and also discards all entries that were written before
+    /// this record.
     RESET(4),
-    /// The last entry before this segment: older segments, which hold it, may have been dropped.
+    /// Holds the position of the last entry before this segment. It is needed because the older
+    /// segment with that entry may have been deleted.
     TAIL(5),
     NOOP(16),
     COMMAND(17),

@@ -5,11 +5,13 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
-/// The first bytes of a segment: its owner, and which segment it follows.
+/// The first bytes of a segment. They identify its owner, and link it to the previous segment.
 ///
-/// @param segment its number, one above that of the segment before
-/// @param previousEnd where the segment before ends; bytes after that point are superseded
-/// @param chain the checksum of the last record before, with which the chain of this segment starts
+/// @param segment the number of this segment, which is one higher than that of the previous segment
+/// @param previousEnd the offset at which the previous segment ends. Any bytes after that offset
+///     are ignored
+/// @param chain the checksum of the previous segment's last record, with which this segment's chain
+///     of checksums starts
 record SegmentHeader(JournalIdentity identity, long segment, long previousEnd, int chain) {
     static final int BYTES = 128;
 
@@ -30,7 +32,8 @@ record SegmentHeader(JournalIdentity identity, long segment, long previousEnd, i
     /// Decodes a header.
     ///
     /// @throws IllegalArgumentException if the bytes are not a valid header
-    /// @throws JournalException if it is a valid header of another format, which is no damage
+    /// @throws JournalException if the header is valid but has another format version. This does
+    ///     not count as damage
     static SegmentHeader decode(Path file, ByteBuffer in) throws JournalException {
         if (in.remaining() < BYTES) {
             throw new IllegalArgumentException("its header is incomplete");

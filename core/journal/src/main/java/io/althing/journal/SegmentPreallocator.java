@@ -8,13 +8,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Prepares the file of the next segment in the background: it is filled with zeros and synced
-/// before it is needed. Java has no fallocate, and writing zeros to a whole segment takes longer
-/// than a batch may take.
+/// Prepares the file of the next segment in the background, by filling it with zeros and syncing
+/// it. Java has no `fallocate`, and writing a whole segment of zeros would delay a batch too long.
 ///
-/// The writer never waits for it. If no file is ready, the writer creates one itself, and the
-/// prepared file serves the next segment. A prepared file holds no acknowledged data, so a leftover
-/// one is deleted when the journal is opened.
+/// The writer never waits for this class. If no file is ready, the writer creates one itself, and
+/// the prepared file is used for the segment after that. A prepared file holds no acknowledged
+/// data, so a leftover one is deleted when the journal is opened.
 final class SegmentPreallocator {
     /// The file is written in pieces, so that other users of the executor and the disk do not wait
     /// long.
@@ -22,7 +21,7 @@ final class SegmentPreallocator {
 
     /// A file for the next segment.
     ///
-    /// @param sizeBytes how many bytes are zeros already, durably
+    /// @param sizeBytes how many bytes are already filled with zeros and synced
     record Prepared(Path path, DiskFile file, int sizeBytes) {}
 
     private final Disk disk;
@@ -44,14 +43,14 @@ final class SegmentPreallocator {
         return sizeBytes;
     }
 
-    /// Starts to prepare a file, unless there is one.
+    /// Starts to prepare a file, unless one is ready or being prepared.
     void prepare() {
         if (ready == null && isBusy.compareAndSet(false, true)) {
             executor.execute(this::begin);
         }
     }
 
-    /// Returns the file for the caller to keep, or null if none is ready.
+    /// Hands the prepared file over to the caller, or returns null if none is ready.
     @Nullable
     Prepared take() {
         DiskFile file = ready;
@@ -84,8 +83,8 @@ final class SegmentPreallocator {
             }
             int length = Math.min(PIECE_BYTES, sizeBytes - from);
             file.zero(from, length);
-            // Synced after each piece: a batch that is synced meanwhile has to wait for all data
-            // that is being written.
+            // Sync after each piece, because a concurrent sync of the journal must wait for all unwritten data on
+            // the disk.
             file.sync();
             if (from + length < sizeBytes) {
                 executor.execute(() -> fill(file, from + length));
@@ -102,7 +101,7 @@ final class SegmentPreallocator {
         try {
             file.close();
         } catch (IOException e) {
-            // The file is useless, and deleted before the next attempt.
+            // Ignore it: the file is of no use, and is deleted before the next attempt.
         } finally {
             isBusy.set(false);
         }

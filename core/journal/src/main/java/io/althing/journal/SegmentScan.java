@@ -5,23 +5,30 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The batches of a segment, read from front to back.
+/// The result of reading a segment from front to back.
 ///
 /// @param batches the complete batches, in order
-/// @param end where the last complete batch ends
-/// @param syncedEnd the highest offset up to which a batch records everything as synced
-/// @param damage the offset of the first record that is neither valid nor empty, or -1
-/// @param syncedEndAfterDamage the synced offset recorded by a batch behind the damage, or -1
-/// @param chain the checksum of the last complete batch's last record
+/// @param end the offset at which the last complete batch ends
+/// @param syncedEnd the highest offset that any complete batch records as synced
+/// @param damage the offset of the first record that is neither valid nor empty; -1 if there is
+///     none
+/// @param syncedEndAfterDamage the offset that a batch after the damage records as synced; -1 if
+///     there is no such batch
+/// @param chain the checksum of the last record of the last complete batch
 record SegmentScan(List<Batch> batches, int end, int syncedEnd, int damage, long syncedEndAfterDamage, int chain) {
-    /// @param end where it ends
-    /// @param chain the checksum of its last record
+    /// A complete batch.
+    ///
+    /// @param end the offset at which the batch ends
+    /// @param chain the checksum of the batch's last record
     record Batch(int end, int chain, List<Located> records) {}
 
-    /// @param chainBefore the checksum of the record before it
+    /// A record with its offset in the segment.
+    ///
+    /// @param chainBefore the checksum of the previous record
     record Located(int offset, int chainBefore, JournalRecord record) {}
 
-    /// Returns whether acknowledged data is damaged: then nothing may be removed.
+    /// Returns whether the damage lies in data that had been synced. It must then not be dropped
+    /// like an incomplete last write.
     boolean isAcknowledgedDataDamaged() {
         return damage >= 0 && syncedEndAfterDamage > end;
     }
@@ -64,7 +71,8 @@ record SegmentScan(List<Batch> batches, int end, int syncedEnd, int damage, long
             return new SegmentScan(batches, end, syncedEnd, -1, -1, endChain);
         }
 
-        /// A length of zero, or less space than a length needs, is the end of the data.
+        /// Returns whether the data ends here: the next length field is zero, or there is no space
+        /// for one.
         private boolean isEmptyHere() {
             return bytes.limit() - at < Integer.BYTES || bytes.getInt(at) == 0;
         }
@@ -109,7 +117,8 @@ record SegmentScan(List<Batch> batches, int end, int syncedEnd, int damage, long
         private SegmentScan damaged() {
             int damage = at;
             long syncedEndAfterDamage = -1;
-            // The damaged batch's own header may be intact; the offset it records is known already.
+            // Search only after the start of the damaged batch. Its own header may be intact, but cannot say that
+            // this batch was synced.
             for (BatchHeader.Found later = BatchHeader.find(bytes, end + 1, header.segment());
                     later != null && syncedEndAfterDamage <= end;
                     later = BatchHeader.find(bytes, later.offset() + 1, header.segment())) {

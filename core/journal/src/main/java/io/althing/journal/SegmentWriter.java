@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Appends batches to the newest segment. Each is one write into space that was filled with zeros
-/// before, so that a sync need not update the file's metadata.
+/// Appends batches to the newest segment, each with a single write. The space is normally filled
+/// with zeros beforehand, so that a sync need not update the file's metadata.
 final class SegmentWriter {
     private static final int PREALLOCATE_MIN = 256 << 10;
     private static final int PREALLOCATE_MAX = 4 << 20;
@@ -17,8 +17,8 @@ final class SegmentWriter {
     /// A buffer larger than this is not kept for the next batch.
     private static final int BUFFER_KEPT_MAX = 8 << 20;
 
-    /// While the batches of a segment have this size on average, no zeros are written: they would take
-    /// longer than the updates of the metadata.
+    /// While the average batch of a segment is at least this large, no zeros are written ahead.
+    /// Writing them would take longer than the metadata updates that they save.
     private static final int LARGE_BATCH_BYTES = 256 << 10;
 
     private final Disk disk;
@@ -40,13 +40,15 @@ final class SegmentWriter {
 
     /// Notified of the location of each written record.
     interface RecordListener {
-        /// @param chainBefore the checksum of the record before it
+        /// Called after a record has been written.
+        ///
+        /// @param chainBefore the checksum of the previous record
         void written(PendingRecord pendingRecord, JournalSegment journalSegment, int offset, int chainBefore);
     }
 
-    /// Creates a segment with a first batch; it is durable when this returns.
+    /// Creates a segment with its first batch. Both are durable when this returns.
     ///
-    /// @param header the header, which says which segment and checksum it follows
+    /// @param header the header of the new segment, which links it to the previous one
     /// @param opening the records of the first batch
     SegmentWriter(
             Disk disk,
@@ -71,7 +73,7 @@ final class SegmentWriter {
         return end;
     }
 
-    /// From now on the next segment is prepared while the current one fills.
+    /// Sets the preallocator that prepares the next segment's file while the current segment fills.
     void prepareWith(SegmentPreallocator next) {
         segmentPreallocator = next;
     }
@@ -113,7 +115,7 @@ final class SegmentWriter {
         return disk.open(temporary, Disk.Open.CREATE);
     }
 
-    /// Writes one batch behind the last; durable only after [#sync].
+    /// Appends one batch, which is durable only after [#sync].
     void append(List<PendingRecord> pendingRecords) throws IOException {
         int bytes = 0;
         for (PendingRecord pendingRecord : pendingRecords) {
@@ -146,11 +148,11 @@ final class SegmentWriter {
         }
         journalSegment.file().write(out, end);
         end += sizeBytes;
-        // After the write: other threads read a record as soon as its location is known.
+        // Notify only after the write, because other threads may read a record as soon as its location is known.
         for (int i = 0; i < offsets.length; i++) {
             recordListener.written(pendingRecords.get(i), journalSegment, offsets[i], chainsBefore[i]);
         }
-        // Once per segment: if the disk is full, not every batch tries again.
+        // Try only once per segment, so that on a full disk not every batch starts a new attempt.
         if (segmentPreallocator != null && !isNextPrepared && !isLarge && end >= segmentPreallocator.sizeBytes() / 2) {
             isNextPrepared = true;
             segmentPreallocator.prepare();

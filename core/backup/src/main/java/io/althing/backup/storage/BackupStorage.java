@@ -8,27 +8,31 @@ import java.util.List;
 ///
 /// All errors are [IOException]s whose message says where, what is wrong, and what to do.
 public interface BackupStorage extends AutoCloseable {
-    /// @param name of the object
+    /// The name and the size of one object in a listing.
     record StoredObject(String name, long sizeBytes) {}
 
-    /// Lists the objects whose names start with `prefix` and are greater than `after`, by name.
+    /// Lists the objects whose names start with `prefix` and sort after `after`, in the order of
+    /// their names.
     ///
     /// @param prefix empty, or a path that ends with a slash
-    /// @param after empty for all of them
+    /// @param after empty to list all objects with the prefix
     List<StoredObject> list(String prefix, String after) throws IOException;
 
-    /// @throws IOException also if the object does not exist, or is longer than `bytesMax`
+    /// Reads a whole object.
+    ///
+    /// @throws IOException if reading fails, if the object does not exist, or if it is longer than
+    ///     `bytesMax`
     byte[] read(String name, int bytesMax) throws IOException;
 
-    /// Writes an object atomically; durable when this returns.
+    /// Creates an object atomically. It is durable when this method returns.
     ///
-    /// @return false, without any change, if the name exists
+    /// @return false if an object of this name already exists; it is then left unchanged
     boolean write(String name, byte[] content) throws IOException;
 
-    /// Does nothing if the object does not exist.
+    /// Deletes an object. Does nothing if it does not exist.
     void delete(String name) throws IOException;
 
-    /// The location, for messages; contains no secrets.
+    /// Returns the location of the storage for use in messages. It contains no secrets.
     @Override
     String toString();
 

@@ -56,8 +56,9 @@ public final class DirectoryStorage implements BackupStorage {
         return found;
     }
 
-    /// Skips directories with earlier names only, so that the repeated listing of a long log reads
-    /// only new files.
+    /// Adds the files below a directory whose names sort after `after`. Subdirectories that can
+    /// hold only earlier names are skipped, so that listing a long log again examines only the new
+    /// files.
     private static void collect(Path directory, String prefix, String after, List<StoredObject> found)
             throws IOException {
         if (!Files.isDirectory(directory)) {
@@ -190,7 +191,8 @@ public final class DirectoryStorage implements BackupStorage {
         }
     }
 
-    /// Java's message contains only the file name; the type of the exception tells the reason.
+    /// Returns an exception whose message includes the cause. The JDK's message has only the file
+    /// name, and the cause must be derived from the type of the exception.
     private static IOException explained(String what, FileSystemException e) {
         String reason = switch (e) {
             case NoSuchFileException _ -> "it does not exist";

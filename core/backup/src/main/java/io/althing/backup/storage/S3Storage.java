@@ -35,7 +35,8 @@ public final class S3Storage implements BackupStorage {
     private final String bucket;
     private final String prefix;
 
-    /// Some services do not support writing an object only if it does not exist.
+    /// Whether to use conditional writes, which create an object only if it does not exist. Becomes
+    /// false if the service does not support them.
     private volatile boolean isConditional = true;
 
     private S3Storage(S3Client client, String bucket, String prefix) {
@@ -44,9 +45,11 @@ public final class S3Storage implements BackupStorage {
         this.prefix = prefix;
     }
 
-    /// @param prefix empty, or a path that ends with a slash
-    /// @param endpoint of a service other than AWS
-    /// @param region null for the SDK's default; with an endpoint it rarely matters
+    /// Creates the client for a bucket, without connecting to it.
+    ///
+    /// @param prefix the folder in the bucket: empty, or a path that ends with a slash
+    /// @param endpoint the URL of an S3-compatible service; null for AWS
+    /// @param region null for the SDK's default, or for `us-east-1` if an endpoint is given
     public static S3Storage open(String bucket, String prefix, @Nullable URI endpoint, @Nullable String region)
             throws IOException {
         S3ClientBuilder builder = S3Client.builder()
@@ -99,7 +102,7 @@ public final class S3Storage implements BackupStorage {
                     client.getObject(request -> request.bucket(bucket).key(prefix + name))) {
                 byte[] read = in.readNBytes(bytesMax + 1);
                 if (read.length > bytesMax) {
-                    // Closing would read the rest.
+                    // Abort, because closing the stream would first download the rest of the object.
                     in.abort();
                 }
                 return read;

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The location of backups: a directory, or `s3://bucket/prefix`.
 ///
-/// @param bucket null for a directory
-/// @param path of the directory; or the prefix in the bucket, which is empty or ends with a slash
-/// @param endpoint of a service other than AWS
+/// @param bucket the name of the bucket; null for a directory
+/// @param path the path of the directory, or the prefix in the bucket. A prefix is empty or ends
+///     with a slash
+/// @param endpoint the URL of an S3-compatible service; null for AWS
 /// @param region null for the SDK's default
 public record StorageLocation(
         @Nullable String bucket,
@@ -23,7 +24,10 @@ public record StorageLocation(
     private static final Pattern BUCKET = Pattern.compile("s3://([A-Za-z0-9][A-Za-z0-9._-]{1,254})(?:/(.*))?");
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://.*");
 
-    /// @param endpoint such as `https://host:port`; null or empty for none
+    /// Parses a location.
+    ///
+    /// @param text a directory, or `s3://bucket/prefix`
+    /// @param endpoint a URL such as `https://host:port`; null or empty for none
     /// @param region null or empty for none
     /// @throws IllegalArgumentException if the location is invalid; the message is one line
     public static StorageLocation of(String text, @Nullable String endpoint, @Nullable String region) {

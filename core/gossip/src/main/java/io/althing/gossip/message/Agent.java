@@ -2,11 +2,12 @@ package io.althing.gossip.message;
 
 import java.nio.charset.StandardCharsets;
 
-/// One agent, as another one knows it.
+/// What one agent knows about an agent.
 ///
-/// @param name unique: the name of its node in the registry
-/// @param address `host:port` for gossip
-/// @param incarnation raised by the agent itself only, to deny that it failed (SWIM §4.2)
+/// @param name the agent's unique name, which is the name of its node in the registry
+/// @param address the `host:port` at which the agent receives gossip
+/// @param incarnation a counter that only the agent itself raises, to refute a claim that it has
+///     failed (SWIM §4.2)
 public record Agent(String name, String address, long incarnation, AgentStatus status) {
     private static final int TEXT_BYTES_MAX = 255;
 
@@ -25,8 +26,8 @@ public record Agent(String name, String address, long incarnation, AgentStatus s
         return new Agent(name, address, incarnation, changed);
     }
 
-    /// Whether this is newer than what is known. Every agent keeps the newest, so all of them agree
-    /// in the end, in whatever order updates arrive.
+    /// Returns whether this information about an agent is newer than `known`. Every agent keeps the
+    /// newest information, so all agents eventually agree, in whatever order the updates arrive.
     public boolean supersedes(Agent known) {
         return incarnation > known.incarnation
                 || (incarnation == known.incarnation && status.compareTo(known.status) > 0);

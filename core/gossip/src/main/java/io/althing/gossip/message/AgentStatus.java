@@ -1,16 +1,18 @@
 package io.althing.gossip.message;
 
-/// What agents think of an agent. For the same incarnation, a later status overrides an earlier
-/// one.
+/// The status of an agent, as other agents see it. Within one incarnation, a status overrides those
+/// that are declared before it.
 public enum AgentStatus {
     ALIVE,
-    /// It did not answer a probe. It has some time to deny this with a higher incarnation.
+    /// The agent did not answer a probe. It has some time to refute the suspicion with a higher
+    /// incarnation.
     SUSPECT,
-    /// It did not deny the suspicion in time.
+    /// The agent did not refute a suspicion in time.
     FAILED,
-    /// A majority of its witnesses found that it failed, and the registry has recorded it.
+    /// A majority of the agent's witnesses have confirmed its failure, and the registry has
+    /// recorded it.
     RECORDED,
-    /// It stopped on purpose.
+    /// The agent has stopped on purpose.
     LEFT;
 
     /// Whether the agent takes part in the protocol, as far as is known.

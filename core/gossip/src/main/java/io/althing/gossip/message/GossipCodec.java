@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// Encodes messages and tables of agents. Numbers take one byte for each seven bits, texts one byte
-/// for their length.
+/// Encodes and decodes gossip messages and tables of agents. A number is a varint with seven bits
+/// per byte. A text is one byte for its length, followed by its UTF-8 bytes.
 public final class GossipCodec {
     private static final int PING = 1;
     private static final int PROBE_REQUEST = 2;

@@ -4,7 +4,8 @@ package io.althing.gossip.message;
 public sealed interface GossipMessage {
     /// Asks an agent for an [Ack].
     ///
-    /// @param target the name of the agent: another one may have its address now
+    /// @param target the name of the agent that should answer. It is needed because another agent
+    ///     may have taken over the address
     record Ping(long sequence, String target) implements GossipMessage {}
 
     /// Asks the receiver to ping an agent that did not answer the sender (SWIM §3.1).
@@ -12,15 +13,17 @@ public sealed interface GossipMessage {
 
     record Ack(long sequence) implements GossipMessage {}
 
-    /// The target of a [ProbeRequest] did not answer. Without this message, the sender of the
-    /// request may itself be the one with the problem (Lifeguard, section IV-A).
+    /// Reports that the target of a [ProbeRequest] did not answer. If the requester receives
+    /// neither an [Ack] nor this message, the problem may lie with the requester itself (Lifeguard,
+    /// section IV-A).
     record Nack(long sequence) implements GossipMessage {}
 
-    /// News about an agent, passed on from one to the next.
+    /// A new status of an agent, which spreads from agent to agent.
     ///
-    /// @param from the agent that found it out
+    /// @param from the name of the agent that made the observation
     record Update(Agent agent, String from) implements GossipMessage {}
 
-    /// A witness found that an agent failed.
+    /// A vote by which a witness confirms that an agent has failed. The witnesses of an agent are
+    /// its successors in the ring of names.
     record FailureVote(String failed, long incarnation, String witness) implements GossipMessage {}
 }

@@ -1,6 +1,6 @@
 package io.althing.gossip.message;
 
-/// The bytes of a packet are not what an agent sends.
+/// Thrown if the bytes of a packet are not valid gossip messages.
 public final class MalformedPacketException extends Exception {
     private static final long serialVersionUID = 1;
 

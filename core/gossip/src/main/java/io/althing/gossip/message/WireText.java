@@ -3,7 +3,7 @@ package io.althing.gossip.message;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Numbers and texts on the wire.
+/// Encodes and decodes the numbers and texts in gossip messages.
 final class WireText {
     private static final int LAST_SHIFT = 63;
 
@@ -57,7 +57,8 @@ final class WireText {
         }
         in.get(bytes);
         String text = new String(bytes, StandardCharsets.UTF_8);
-        // Each wrong byte would become three bytes, and the text too long to be passed on.
+        // Decoding replaces each invalid byte by a three-byte character, which could make the text too long to
+        // forward.
         if (text.getBytes(StandardCharsets.UTF_8).length != bytes.length) {
             throw new MalformedPacketException("a text is not UTF-8");
         }

@@ -17,9 +17,12 @@ public final class GossipKeys {
         this.keys = keys;
     }
 
-    /// @param lines one key each, in Base64, at least 16 bytes; empty lines and those with a `#` at
-    ///     the beginning are ignored
-    /// @throws IllegalArgumentException with the line that is wrong
+    /// Parses the lines of a key file.
+    ///
+    /// @param lines one key per line, in Base64, of at least 16 bytes. Empty lines and lines that
+    ///     begin with `#` are ignored
+    /// @throws IllegalArgumentException if there is no key, or if a line is invalid; the message
+    ///     names the line
     public static GossipKeys parse(List<String> lines) {
         List<byte[]> keys = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {

@@ -15,13 +15,16 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// Encrypts packets with AES-GCM, and accepts each packet of another agent once.
+/// Encrypts and decrypts gossip packets with AES-GCM, and rejects replayed packets. Not
+/// thread-safe.
 ///
-/// A packet has the version, the random id of the sender's process, the time in microseconds, and
-/// the encrypted messages. AES-GCM needs a new nonce for each packet: random ones would repeat with
-/// thousands of agents and one key. So each process has a key of its own, derived from the shared
-/// one and its id, and the time is the nonce. The time also limits how long a receiver must
-/// remember packets: the clocks of agents must agree to [#CLOCK_DIFFERENCE_MICROS].
+/// A packet consists of the format version, a random id of the sending process, the time in
+/// microseconds, and the encrypted messages.
+///
+/// AES-GCM needs a unique nonce for each packet, and random nonces would repeat if thousands of
+/// agents used one key. So each process derives its own key from the shared key and its id, and
+/// uses the time as the nonce. The time also limits how long a receiver must remember packets. For
+/// this, the clocks of agents must differ by at most [#CLOCK_DIFFERENCE_MICROS].
 public final class PacketCipher {
     public static final int SESSION_BYTES = 12;
     public static final long CLOCK_DIFFERENCE_MICROS = TimeUnit.MINUTES.toMicros(5);
@@ -43,22 +46,26 @@ public final class PacketCipher {
     private long lastMicros;
     private long nextCleanupMicros;
 
-    /// Another agent's process.
+    /// What is remembered about one sending process.
     ///
-    /// @param key null until the next packet, after the shared keys have changed
+    /// @param key the sender's derived key. It is null after the shared keys have changed, until
+    ///     the sender's next packet
     private record Sender(@Nullable SecretKeySpec key, ReplayWindow window) {}
 
-    /// @param session random for each process
+    /// Creates the cipher of this process.
+    ///
+    /// @param session the id of this process: [#SESSION_BYTES] random bytes, new at each start
     public PacketCipher(GossipKeys keys, byte[] session) {
         this.session = session.clone();
         this.keys = keys;
         this.ownKey = derivedKey(keys.all().getFirst(), session);
     }
 
-    /// Uses other keys from now on.
+    /// Replaces the shared keys.
     public void replaceKeys(GossipKeys changed) {
         keys = changed;
-        // Each is found again with a key that is still accepted. The windows stay.
+        // Forget the derived keys, so that each sender must use a key that is still accepted. Keep the replay
+        // windows.
         senders.replaceAll((_, sender) -> new Sender(null, sender.window));
         ownKey = derivedKey(changed.all().getFirst(), session);
     }
@@ -79,7 +86,9 @@ public final class PacketCipher {
         }
     }
 
-    /// @param nowMicros time since 1970
+    /// Encrypts encoded messages, and returns the packet.
+    ///
+    /// @param nowMicros the current time in microseconds since 1970
     public byte[] seal(byte[] messages, long nowMicros) {
         lastMicros = Math.max(lastMicros + 1, nowMicros);
         byte[] head = ByteBuffer.allocate(HEAD_BYTES)
@@ -112,7 +121,8 @@ public final class PacketCipher {
         dropped(PacketError.MALFORMED);
     }
 
-    /// Returns the messages of a packet, or null if it must be dropped.
+    /// Decrypts a packet, and returns its encoded messages. Returns null, and counts the reason, if
+    /// the packet must be dropped.
     public byte @Nullable [] open(byte[] packet, long nowMicros) {
         if (packet.length < OVERHEAD_BYTES || packet[0] != VERSION) {
             return dropped(PacketError.MALFORMED);
@@ -121,7 +131,7 @@ public final class PacketCipher {
         byte[] id = new byte[SESSION_BYTES];
         in.get(id);
         long micros = in.getLong();
-        // The difference of forged times can overflow.
+        // Compare without subtracting the packet's time, because a forged value could cause an overflow.
         if (micros < nowMicros - CLOCK_DIFFERENCE_MICROS || micros > nowMicros + CLOCK_DIFFERENCE_MICROS) {
             return dropped(PacketError.WRONG_TIME);
         }
@@ -163,7 +173,8 @@ public final class PacketCipher {
         return null;
     }
 
-    /// Packets of senders that are silent for long have a wrong time by now.
+    /// Forgets senders that have been silent for long. Their old packets cannot be replayed,
+    /// because their timestamps are no longer accepted.
     private void forgetSenders(long nowMicros) {
         if (nowMicros >= nextCleanupMicros) {
             nextCleanupMicros = nowMicros + CLOCK_DIFFERENCE_MICROS;

@@ -2,11 +2,11 @@ package io.althing.gossip.packet;
 
 /// Why a packet was dropped.
 public enum PacketError {
-    /// Too short, of another version, or with messages that cannot be read.
+    /// The packet is too short, has another version, or contains messages that cannot be decoded.
     MALFORMED,
-    /// Encrypted with another key, or changed on the way.
+    /// The packet was encrypted with an unknown key, or was altered on the way.
     FORGED,
-    /// Received before.
+    /// The same packet has been received before.
     REPLAYED,
     /// The clocks of the two agents differ too much, or the packet is an old one.
     WRONG_TIME

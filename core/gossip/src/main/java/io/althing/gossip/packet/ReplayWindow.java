@@ -2,8 +2,8 @@ package io.althing.gossip.packet;
 
 import java.util.Arrays;
 
-/// The last numbers of one sender's packets, so that none is accepted twice. Packets can arrive in
-/// another order; one that is older than all remembered is refused.
+/// Remembers the numbers of one sender's latest packets, so that no packet is accepted twice.
+/// Packets may arrive out of order, but a packet that is older than all remembered ones is refused.
 final class ReplayWindow {
     private static final int SIZE = 32;
 

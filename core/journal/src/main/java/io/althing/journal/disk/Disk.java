@@ -10,18 +10,19 @@ import java.util.List;
 public interface Disk {
     /// How to open a file.
     enum Open {
-        /// Must not exist yet.
+        /// Creates the file, which must not exist yet.
         CREATE,
-        /// Must exist; read and write.
+        /// Opens an existing file for reading and writing.
         EXISTING,
-        /// Must exist; read only.
+        /// Opens an existing file for reading only.
         READ
     }
 
     DiskFile open(Path file, Open how) throws IOException;
 
-    /// Maps a small file into memory, and creates it with zeros if needed. Changes outlive the process
-    /// without a system call, but not the machine. By default they are not kept at all.
+    /// Maps a small file into memory, and creates it filled with zeros if needed. Changes of the
+    /// buffer need no system call. They survive a crash of the process, but not necessarily a crash
+    /// of the machine. The default implementation returns a plain buffer that is not saved at all.
     default ByteBuffer map(Path file, int bytes) throws IOException {
         return ByteBuffer.allocate(bytes);
     }
@@ -35,7 +36,7 @@ public interface Disk {
     /// Returns the names in a directory, sorted.
     List<String> list(Path directory) throws IOException;
 
-    /// Replaces `to` if it exists.
+    /// Renames a file. Replaces `to` if it exists.
     void rename(Path from, Path to) throws IOException;
 
     void delete(Path file) throws IOException;

@@ -48,15 +48,16 @@ public final class LocalDisk implements Disk {
         return new ChannelFile(FileChannel.open(file, options, how == Open.CREATE ? FILE_RIGHTS : NO_RIGHTS));
     }
 
-    /// An attacker who can replace a file by a link could redirect writes to another file. A
-    /// directory may be a link: operators use that to move one to another disk.
+    /// Rejects a file that is a symbolic link, because an attacker could use one to redirect writes
+    /// to another file. A directory may be a link: operators use that to move it to another disk.
     private static void rejectSymbolicLink(Path file) throws IOException {
         if (Files.isSymbolicLink(file)) {
             throw new IOException(file + " is a symbolic link; replace it by the file itself");
         }
     }
 
-    /// In a world-writable directory any local user could replace the files of this member.
+    /// Rejects a directory that all users can write to, because any local user could replace this
+    /// member's files there.
     private static void rejectWorldWritable(Path directory) throws IOException {
         if (IS_POSIX && Files.getPosixFilePermissions(directory).contains(PosixFilePermission.OTHERS_WRITE)) {
             throw new IOException(directory + " is writable by all users; run `chmod o-w " + directory
@@ -67,7 +68,7 @@ public final class LocalDisk implements Disk {
     @Override
     public ByteBuffer map(Path file, int bytes) throws IOException {
         if (!exists(file) || Files.size(file) < bytes) {
-            // A full disk must fail here, and not at the first change of the memory.
+            // Write the zeros now, so that a full disk fails here and not at the first write to the mapped memory.
             Files.deleteIfExists(file);
             try (DiskFile zeros = open(file, Open.CREATE)) {
                 zeros.write(ByteBuffer.allocate(bytes), 0);
@@ -167,7 +168,8 @@ public final class LocalDisk implements Disk {
 
     private record ChannelFile(FileChannel channel) implements DiskFile {
         private static final ByteBuffer ZERO_PAGE = ByteBuffer.allocateDirect(4 << 10);
-        /// The JDK reads through a direct buffer of the same size, and keeps that for the life of the thread.
+        /// The maximum size of one read call. The JDK reads through a direct buffer of the
+        /// requested size, and keeps that buffer for the life of the thread.
         private static final int READ_BYTES_MAX = 256 << 10;
 
         @Override
@@ -198,9 +200,9 @@ public final class LocalDisk implements Disk {
             }
         }
 
-        /// Writes one page at a time. Linux caches the data of one write to new space as one unit,
-        /// and a sync writes every unit with a changed byte as a whole. With zeros written 256 kB
-        /// at a time, each sync of a few bytes wrote 265 kB.
+        /// Writes the zeros one page at a time. Linux caches the data of one large write as one
+        /// unit, and a sync rewrites each whole unit that has a changed byte. When zeros were
+        /// written 256 kB at a time, each later sync of a few bytes wrote 265 kB.
         @Override
         public void zero(long position, int length) throws IOException {
             long end = position + length;
