@@ -79,23 +79,23 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- The newest whose generator is published for all platforms; newer runtimes take what it makes. -->
     <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>
     <!-- The version of protobuf that grpc-protobuf brings. -->
     <protoc.version>3.25.9</protoc.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <awssdk.version>2.54.2</awssdk.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
-    <opentelemetry.version>1.63.0</opentelemetry.version>
-    <!-- Of the modules in spring alone. The newest that is there with its tests' libraries. -->
-    <spring-boot.version>4.1.1</spring-boot.version>
-    <spring-integration.version>7.1.0</spring-integration.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <awssdk.version>2.61.4</awssdk.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <!-- Only the Spring modules and their tests use these three. -->
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-integration.version>7.2.0</spring-integration.version>
     <shedlock.version>7.10.1</shedlock.version>
     <!-- The newest that are published as a whole. -->
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
     <apollo-core.version>2.5.0</apollo-core.version>
     <!-- Its messages are those of the clients of Nacos 2, too. -->
     <nacos-api.version>3.2.1-2026.03.30</nacos-api.version>
@@ -103,22 +103,24 @@
     <seata.version>2.5.0</seata.version>
     <curator.version>5.9.0</curator.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <!-- The version that Nacos' messages bring. -->
-    <jackson.version>2.18.4</jackson.version>
-    <kotlin.version>2.3.21</kotlin.version>
-    <kafka.version>3.9.1</kafka.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <jackson.version>2.23.1</jackson.version>
+    <!-- The version that Spring Boot selects. Applications cannot read classes of a much newer Kotlin. -->
+    <kotlin.version>2.4.21</kotlin.version>
+    <!-- Tests run a broker in ZooKeeper mode, which Kafka 4 has removed, on one class path with the client. -->
+    <kafka.version>3.9.2</kafka.version>
     <rocketmq-client.version>5.2.0</rocketmq-client.version>
-    <!-- Other systems' clients, for tests and the demo. -->
+    <!-- Other systems' clients, for tests and the demo. The docs report results for exactly these versions. -->
     <nacos2.version>2.5.1</nacos2.version>
     <apollo-client.version>2.4.0</apollo-client.version>
     <seata-client.version>2.6.0</seata-client.version>
     <consul-api.version>1.4.5</consul-api.version>
     <fabric8.version>7.8.0</fabric8.version>
     <redisson.version>4.8.0</redisson.version>
-    <junit.version>5.14.4</junit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <junit.version>5.14.5</junit.version>
+    <assertj.version>3.27.7</assertj.version>
     <playwright.version>1.61.0</playwright.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
@@ -149,6 +151,13 @@
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -406,7 +415,7 @@
       <dependency>
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
-        <version>1.8</version>
+        <version>1.9</version>
       </dependency>
       <dependency>
         <groupId>at.favre.lib</groupId>
@@ -653,12 +662,12 @@
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
-        <version>4.1.12.1</version>
+        <version>4.2.40</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
-        <version>1.1.10.5</version>
+        <version>1.1.10.12</version>
       </dependency>
       <!-- Of the SDK, for programs that have it; this version does for Spring Boot 3.5 and 4. -->
       <dependency>
@@ -670,7 +679,7 @@
       <dependency>
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
-        <version>2.4.240</version>
+        <version>2.6.260</version>
       </dependency>
       <dependency>
         <groupId>redis.clients</groupId>
@@ -687,7 +696,7 @@
       <dependency>
         <groupId>com.github.codemonstur</groupId>
         <artifactId>embedded-redis</artifactId>
-        <version>1.4.3</version>
+        <version>1.4.4</version>
         <exclusions>
           <!-- An old client. -->
           <exclusion>
@@ -699,17 +708,17 @@
       <dependency>
         <groupId>org.postgresql</groupId>
         <artifactId>postgresql</artifactId>
-        <version>42.7.8</version>
+        <version>42.7.15</version>
       </dependency>
       <dependency>
         <groupId>org.mariadb.jdbc</groupId>
         <artifactId>mariadb-java-client</artifactId>
-        <version>3.5.6</version>
+        <version>4.0.0</version>
       </dependency>
       <dependency>
         <groupId>com.zaxxer</groupId>
         <artifactId>HikariCP</artifactId>
-        <version>7.0.2</version>
+        <version>7.1.0</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>
@@ -719,39 +728,38 @@
       <dependency>
         <groupId>org.snakeyaml</groupId>
         <artifactId>snakeyaml-engine</artifactId>
-        <version>2.10</version>
+        <version>3.2</version>
       </dependency>
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.5.21</version>
+        <version>1.6.10</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-jdk-platform-logging</artifactId>
-        <version>2.0.18</version>
+        <version>${slf4j.version}</version>
       </dependency>
       <!-- What libraries tell java.util.logging: gRPC and OpenTelemetry do. -->
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>jul-to-slf4j</artifactId>
-        <version>2.0.18</version>
+        <version>${slf4j.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>4.7.7</version>
       </dependency>
-      <!-- The version that gRPC brings. -->
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.14.0</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>io.github.java-diff-utils</groupId>
         <artifactId>java-diff-utils</artifactId>
-        <version>4.15</version>
+        <version>4.18</version>
       </dependency>
       <!-- Its libraries for JSON are optional. -->
       <dependency>
@@ -782,6 +790,13 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <!-- For @GuardedBy, which only the compiler reads. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -829,16 +844,31 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
+        </plugin>
+        <!-- For `./althing outdated`. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>versions-maven-plugin</artifactId>
+          <version>2.23.0</version>
+          <configuration>
+            <!-- Leaves out the libraries whose versions an imported BOM selects. -->
+            <processDependencyManagementTransitive>false</processDependencyManagementTransitive>
+            <showVersionless>false</showVersionless>
+            <dependencyExcludes>io.althing</dependencyExcludes>
+            <dependencyManagementExcludes>io.althing</dependencyManagementExcludes>
+            <outputLineWidth>200</outputLineWidth>
+            <ignoredVersions>(?i).*[.-](alpha|beta|rc|cr|m|ea|dev|preview|snapshot)[.-]?[0-9]*([.-].*)?</ignoredVersions>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.2</version>
+          <version>3.10.3</version>
           <configuration>
             <protocVersion>${protoc.version}</protocVersion>
             <binaryMavenPlugins>
@@ -871,7 +901,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.0</version>
+          <version>3.6.1</version>
           <configuration>
             <argLine>${jvm.access} -Xmx1g -XX:+UseSerialGC ${tests.jit} ${tests.agent}</argLine>
             <excludedGroups>${tests.excluded}</excludedGroups>
@@ -885,7 +915,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -903,7 +933,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.7.0</version>
           <executions>
             <execution>
               <id>jdk</id>
@@ -917,6 +947,10 @@
                     <version>[25,26)</version>
                     <message>Althing builds on JDK 25, and Maven itself must run on it. Use ./althing test (it finds the JDK), or set JAVA_HOME to a JDK 25 and call mvn again.</message>
                   </requireJavaVersion>
+                  <!-- Newer releases of the plugins build-helper, protobuf and versions need Maven 3.9. -->
+                  <requireMavenVersion>
+                    <version>3.8.7</version>
+                  </requireMavenVersion>
                 </rules>
               </configuration>
             </execution>

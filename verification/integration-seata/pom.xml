@@ -66,7 +66,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jsr310</artifactId>
-      <version>2.18.4</version>
       <scope>test</scope>
     </dependency>
     <!-- Transactions of the fence of TCC. -->

@@ -15,8 +15,8 @@
     <tests.forks>2</tests.forks>
     <!-- Files outside this module that its tests read. -->
     <tests.read>docs/use/spring.md</tests.read>
-    <!-- For Spring Boot 4.1, the newest that is published as a whole. -->
-    <spring-cloud.version>5.0.2</spring-cloud.version>
+    <!-- The release for Spring Boot 4.2. -->
+    <spring-cloud.version>5.1.0</spring-cloud.version>
   </properties>
 
   <!-- The versions of applications with this Spring Boot, also of gRPC, protobuf and JUnit, so that the SDK and the
@@ -64,17 +64,17 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
-        <version>1.17.1</version>
+        <version>1.18.0</version>
       </dependency>
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.5.38</version>
+        <version>1.6.6</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java-util</artifactId>
-        <version>4.35.1</version>
+        <version>4.36.2</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -177,11 +177,9 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- These two: the newest that are published as a whole. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-web</artifactId>
-      <version>7.0.8</version>
       <optional>true</optional>
       <exclusions>
         <exclusion>
@@ -193,7 +191,6 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-webflux</artifactId>
-      <version>7.0.8</version>
       <optional>true</optional>
       <exclusions>
         <exclusion>
@@ -205,7 +202,7 @@
     <dependency>
       <groupId>io.github.openfeign</groupId>
       <artifactId>feign-core</artifactId>
-      <version>13.6</version>
+      <version>13.17</version>
       <optional>true</optional>
       <exclusions>
         <exclusion>
