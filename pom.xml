@@ -94,7 +94,7 @@
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring-integration.version>7.2.0</spring-integration.version>
     <shedlock.version>7.10.1</shedlock.version>
-    <!-- The newest that are published as a whole. -->
+    <!-- The protocol that we serve is that of ZooKeeper 3.9, and its records come from this library. -->
     <zookeeper.version>3.9.6</zookeeper.version>
     <apollo-core.version>2.5.0</apollo-core.version>
     <!-- Its messages are those of the clients of Nacos 2, too. -->
@@ -858,7 +858,8 @@
             <dependencyExcludes>io.althing</dependencyExcludes>
             <dependencyManagementExcludes>io.althing</dependencyManagementExcludes>
             <outputLineWidth>200</outputLineWidth>
-            <ignoredVersions>(?i).*[.-](alpha|beta|rc|cr|m|ea|dev|preview|snapshot)[.-]?[0-9]*([.-].*)?</ignoredVersions>
+            <!-- Pre-releases, variants of one release, and the dates that early releases of Apache Commons had. -->
+            <ignoredVersions>(?i).*[.-](alpha|beta|rc|cr|m|ea|dev|preview|snapshot)[.-]?[0-9]*([.-].*)?,.*-(jdk5|jre),[0-9]{8}.*</ignoredVersions>
           </configuration>
         </plugin>
         <plugin>

@@ -199,10 +199,22 @@ screenshots() {
     echo "Renewed the screenshots in docs/images. All of them are in $taken."
 }
 
+# The root manages the versions of the plugins, so one module is enough for them.
+find_updates() {
+    maven -B -ntp -N versions:display-plugin-updates && maven -B -ntp versions:display-dependency-updates
+}
+
 outdated() {
     [ $# -eq 0 ] || misused "outdated does not know '$1'."
     find_jdk
-    cd "$root" && maven -B -ntp versions:display-dependency-updates versions:display-plugin-updates
+    mkdir -p "$root/target" && cd "$root" || exit 1
+    outdated_log=$root/target/outdated.log
+    with_progress 'Looking for newer releases' "$outdated_log" find_updates \
+        || fail "Maven failed; all of its output is in $outdated_log"
+    # Every module repeats what it inherits. Plugins that need a newer Maven than ours are listed under a heading.
+    awk '/Require Maven/ { later = 1 } / --- / { later = 0 }
+        / -> / && !later { print $2, $(NF - 2), "->", $NF }' "$outdated_log" | sort -u | grep . \
+        || echo 'All libraries and plugins are current.'
 }
 
 bench() {
