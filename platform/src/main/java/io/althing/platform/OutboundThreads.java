@@ -1,5 +1,6 @@
 package io.althing.platform;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -28,7 +29,7 @@ public final class OutboundThreads implements AutoCloseable {
             new LinkedBlockingQueue<>(),
             Thread.ofPlatform().daemon().name("outbound-dns-", 0).factory());
 
-    /// Guarded by this.
+    @GuardedBy("this")
     private @Nullable EventLoopGroup eventLoop;
 
     public OutboundThreads() {

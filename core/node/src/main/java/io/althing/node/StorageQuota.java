@@ -1,5 +1,6 @@
 package io.althing.node;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.store.Store;
 import io.althing.store.cluster.MemberAlarm;
@@ -35,7 +36,7 @@ public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically, long
             beyond = "the alarm NOSPACE is raised")
     private static final int HEAP_PERCENT_MAX = 30;
 
-    /// Guarded by itself.
+    @GuardedBy("itself")
     private static final LogThrottle THROTTLE = new LogThrottle();
 
     public static final StorageQuota NONE = new StorageQuota(0, false);

@@ -1,5 +1,6 @@
 package io.althing.platform.activity;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.store.data.Bytes;
 import java.util.Arrays;
 import java.util.List;
@@ -34,9 +35,13 @@ public final class HotKeys {
     /// Guards the fields below.
     private final ReentrantLock lock = new ReentrantLock();
 
+    @GuardedBy("lock")
     private HeavyHitters<Bytes> before = new HeavyHitters<>(CAPACITY);
+    @GuardedBy("lock")
     private HeavyHitters<Bytes> present = new HeavyHitters<>(CAPACITY);
+    @GuardedBy("lock")
     private long presentNanos;
+    @GuardedBy("lock")
     private long beforeNanos;
 
     public HotKeys(long nowNanos) {

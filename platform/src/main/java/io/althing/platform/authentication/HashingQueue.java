@@ -1,5 +1,6 @@
 package io.althing.platform.authentication;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.store.data.Limit;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
@@ -15,7 +16,9 @@ final class HashingQueue {
     @Limit(of = "logins that wait for their password to be compared", beyond = "try later")
     static final int WAITING_MAX = 1_024;
 
+    @GuardedBy("this")
     private final SequencedMap<String, ArrayDeque<Runnable>> byAddress = new LinkedHashMap<>();
+    @GuardedBy("this")
     private int waiting;
 
     /// @throws RejectedExecutionException if too many wait

@@ -1,5 +1,6 @@
 package io.althing.platform.endpoint;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
@@ -19,7 +20,8 @@ public final class ResponseBodies {
 
     private final ResponseBudget budget;
 
-    /// Large bodies that are being sent. Guarded by itself.
+    /// Large bodies that are being sent.
+    @GuardedBy("itself")
     private final Map<Bytes, ByteBuf> bodies = new IdentityHashMap<>();
 
     public ResponseBodies(ResponseBudget budget) {

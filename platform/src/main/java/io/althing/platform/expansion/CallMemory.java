@@ -1,5 +1,6 @@
 package io.althing.platform.expansion;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Context;
 import java.util.function.LongConsumer;
 
@@ -10,9 +11,13 @@ public final class CallMemory {
     static final Context.Key<CallMemory> CURRENT = Context.key("althing-call-memory");
 
     private final LongConsumer connection;
+    @GuardedBy("this")
     private long heldBytes;
+    @GuardedBy("this")
     private long requestBytes;
+    @GuardedBy("this")
     private boolean isClaimed;
+    @GuardedBy("this")
     private boolean isOver;
 
     CallMemory(LongConsumer connection) {

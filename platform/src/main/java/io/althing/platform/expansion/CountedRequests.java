@@ -1,5 +1,6 @@
 package io.althing.platform.expansion;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.althing.platform.error.RequestException;
@@ -127,6 +128,7 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
     /// send from another thread meanwhile.
     private static final class RefusableCall extends SimpleForwardingServerCall<InputStream, InputStream> {
         volatile boolean isOverMemory;
+        @GuardedBy("this")
         private boolean isClosed;
 
         RefusableCall(ServerCall<InputStream, InputStream> call) {

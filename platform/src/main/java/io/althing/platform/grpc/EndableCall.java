@@ -1,5 +1,6 @@
 package io.althing.platform.grpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -9,6 +10,7 @@ import io.grpc.Status;
 /// A call that can end while its handler writes to it: later messages of the handler are
 /// dropped. The lock guards the end against a write in progress.
 public final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    @GuardedBy("this")
     private boolean isClosed;
 
     public EndableCall(ServerCall<Q, A> call) {

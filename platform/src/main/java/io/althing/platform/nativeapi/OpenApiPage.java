@@ -1,5 +1,6 @@
 package io.althing.platform.nativeapi;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.althing.platform.endpoint.HttpExchange;
 import io.netty.buffer.Unpooled;
@@ -16,7 +17,8 @@ final class OpenApiPage {
     private final SortedMap<String, MethodDescriptor> methods;
     private final Executor executor;
 
-    /// Made at the first request, and shared by all responses. Guarded by this object.
+    /// Made at the first request, and shared by all responses.
+    @GuardedBy("this")
     private @Nullable CompletableFuture<byte[]> document;
 
     /// @param methods by the paths of their JSON routes

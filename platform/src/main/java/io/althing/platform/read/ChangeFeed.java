@@ -1,5 +1,6 @@
 package io.althing.platform.read;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.WatchSubscription;
 import io.althing.store.data.KeyRange;
@@ -31,7 +32,9 @@ public final class ChangeFeed implements AutoCloseable {
     private final Listener listener;
 
     // Guarded by this, which is not held during callbacks.
+    @GuardedBy("this")
     private @Nullable WatchSubscription watch;
+    @GuardedBy("this")
     private boolean isClosed;
 
     /// @param from the first revision of interest

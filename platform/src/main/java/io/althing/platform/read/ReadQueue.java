@@ -1,5 +1,6 @@
 package io.althing.platform.read;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.Outcome;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.usage.SharedLimit;
@@ -40,11 +41,14 @@ public final class ReadQueue {
 
     private final ExecutorService threads;
     private final int waitingMax;
+    @GuardedBy("this")
     private final SequencedMap<String, UserTasks> byUser = new LinkedHashMap<>();
 
     /// The waiting tasks that count for the limit.
+    @GuardedBy("this")
     private int waiting;
 
+    @GuardedBy("this")
     private long waitingBytes;
 
     /// @param threads get one task for each one in the queue

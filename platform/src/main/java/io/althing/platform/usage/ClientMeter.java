@@ -2,6 +2,7 @@ package io.althing.platform.usage;
 
 import static io.althing.store.data.Limit.Unit.MILLISECONDS;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.UserLimit;
@@ -42,9 +43,12 @@ public final class ClientMeter implements AutoCloseable {
     private final boolean isStream;
 
     /// Of a connection: the users for which it counts.
+    @GuardedBy("this")
     private List<UserMeter> users = List.of();
 
+    @GuardedBy("this")
     private boolean isClosed;
+    @GuardedBy("this")
     private @Nullable String id;
 
     private volatile @Nullable UserMeter user;
@@ -52,9 +56,11 @@ public final class ClientMeter implements AutoCloseable {
     private volatile long delayNanosMax = DELAY_NANOS_MAX;
 
     /// Bytes from before the user was known.
+    @GuardedBy("this")
     private long unchargedBytes;
 
     private volatile boolean isPaused;
+    @GuardedBy("this")
     private long pausedUntilNanos;
 
     /// @param connection null if this is one

@@ -1,5 +1,6 @@
 package io.althing.platform.usage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.store.auth.UserLimits;
 
 /// A rate with a burst of one second. It can go into debt, because the size of a response is known only
@@ -10,8 +11,11 @@ final class TokenBucket {
     /// A longer debt would overflow a deadline.
     private static final double DEBT_NANOS_MAX = 1e18;
 
+    @GuardedBy("this")
     private long perSecond;
+    @GuardedBy("this")
     private double tokens;
+    @GuardedBy("this")
     private long filledNanos;
 
     /// Takes tokens, and returns in how many nanoseconds the debt is paid; 0 if there is none.

@@ -1,5 +1,6 @@
 package io.althing.platform.usage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import io.althing.store.auth.UserLimit;
@@ -22,7 +23,8 @@ public final class UserMetrics implements MetricsSource {
 
     private final UserMeters meters;
 
-    /// A user keeps its label until it is deleted, so that no counter jumps. Guarded by this object.
+    /// A user keeps its label until it is deleted, so that no counter jumps.
+    @GuardedBy("this")
     private final Set<String> named = new HashSet<>();
 
     public UserMetrics(UserMeters meters) {

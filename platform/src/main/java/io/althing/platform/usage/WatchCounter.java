@@ -1,5 +1,6 @@
 package io.althing.platform.usage;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.error.RequestException;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.UserLimit;
@@ -9,8 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// guards its fields.
 public final class WatchCounter implements AutoCloseable {
     private final UserMeters all;
+    @GuardedBy("this")
     private @Nullable UserMeter user;
+    @GuardedBy("this")
     private long count;
+    @GuardedBy("this")
     private boolean isClosed;
 
     WatchCounter(UserMeters all) {

@@ -1,5 +1,6 @@
 package io.althing.agent;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -36,9 +37,10 @@ final class CacheFiles {
 
     /// The files whose last write failed. They contain an old response, so [#confirm] must not
     /// advance their time. Guarded by this.
+    @GuardedBy("this")
     private final Set<Path> outdated = new HashSet<>();
 
-    /// Guarded by this.
+    @GuardedBy("this")
     private boolean isClosed;
 
     /// Creates the directory if needed, and deletes the responses that no member has confirmed for

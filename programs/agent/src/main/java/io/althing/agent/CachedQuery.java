@@ -1,5 +1,6 @@
 package io.althing.agent;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -38,9 +39,13 @@ final class CachedQuery {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
+    @GuardedBy("lock")
     private @Nullable CachedResponse cached;
+    @GuardedBy("lock")
     private boolean isConnected;
+    @GuardedBy("lock")
     private boolean hasTried;
+    @GuardedBy("lock")
     private long usedMillis;
 
     /// @param uri the path and query, without the parameters of blocking queries

@@ -1,5 +1,6 @@
 package io.althing.agent;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
@@ -38,12 +39,17 @@ final class ConfiguredServices {
 
     /// The keys of all definitions that this agent may have registered from files. The set is saved
     /// on disk. Guarded by this, like the other fields.
+    @GuardedBy("this")
     private final Set<String> owned = new TreeSet<>();
 
+    @GuardedBy("this")
     private final Map<String, Definition> registered = new TreeMap<>();
+    @GuardedBy("this")
     private ServiceFiles wanted;
+    @GuardedBy("this")
     private ServiceFiles lastSeen;
     private volatile List<String> problems = List.of();
+    @GuardedBy("this")
     private long polls;
 
     /// Reads the definitions in the directory, without registering them yet.

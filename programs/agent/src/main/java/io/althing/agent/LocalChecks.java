@@ -1,5 +1,6 @@
 package io.althing.agent;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -51,7 +52,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
     private final Thread reader = Thread.ofVirtual().name("local-checks").unstarted(this::follow);
     private volatile Map<String, Check> checks = Map.of();
 
-    /// Guarded by the lock of this object.
+    @GuardedBy("this")
     private long nextWarningNanos = System.nanoTime();
 
     LocalChecks(

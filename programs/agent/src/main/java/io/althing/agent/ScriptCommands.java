@@ -1,5 +1,6 @@
 package io.althing.agent;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -34,6 +35,7 @@ final class ScriptCommands {
     /// The commands by check ID. Guarded by this. The lock is held during calls to a member, so
     /// that a newly registered check is neither run nor treated as removed before its command is
     /// stored here.
+    @GuardedBy("this")
     private final Map<String, List<String>> commands = new TreeMap<>();
 
     ScriptCommands(Servers servers, AgentOptions options) throws IOException {

@@ -1,5 +1,6 @@
 package io.althing.testkit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.environment.SerialScheduler;
 import java.util.ArrayDeque;
 
@@ -13,7 +14,9 @@ final class DelayedLink {
     /// Guards the fields below. Messages are sent while it is held, so that they stay in order.
     private final Object lock = new Object();
 
+    @GuardedBy("lock")
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
+    @GuardedBy("lock")
     private long delayNanos;
 
     DelayedLink(SerialScheduler serialScheduler) {

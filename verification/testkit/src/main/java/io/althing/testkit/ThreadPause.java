@@ -1,5 +1,6 @@
 package io.althing.testkit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.environment.Cancellable;
 import io.althing.node.environment.SerialScheduler;
 import java.util.concurrent.Executor;
@@ -13,6 +14,7 @@ final class ThreadPause {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition goesOn = lock.newCondition();
+    @GuardedBy("lock")
     private boolean isOn;
 
     void begin() {

@@ -1,5 +1,6 @@
 package io.althing.node.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Supplier;
@@ -42,6 +43,7 @@ public final class WriteLatencyMetrics {
     }
 
     /// Guarded by this object. Few batches are slow.
+    @GuardedBy("this")
     private final ArrayDeque<Timestamps> slow = new ArrayDeque<>();
 
     /// Called on the thread that submits a command; returns null if no one observes this command.

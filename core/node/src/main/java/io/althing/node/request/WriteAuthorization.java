@@ -1,5 +1,6 @@
 package io.althing.node.request;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.Outcome;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.store.StoreView;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class WriteAuthorization {
     private static final System.Logger LOG = System.getLogger(WriteAuthorization.class.getName());
 
-    /// Guarded by itself.
+    @GuardedBy("itself")
     private static final LogThrottle THROTTLE = new LogThrottle();
 
     @Limit(

@@ -1,6 +1,7 @@
 package io.althing.agent.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.agent.node.api.NodeApi;
 import io.althing.agent.node.api.Wakeups;
 import io.althing.agent.node.pod.PodHost;
@@ -36,6 +37,7 @@ final class NodePods {
 
     /// Whether the leftovers of an earlier agent have been removed. Guarded by this, like all
     /// insertions into `pods`.
+    @GuardedBy("this")
     private boolean isStarted;
 
     private boolean isClosed;

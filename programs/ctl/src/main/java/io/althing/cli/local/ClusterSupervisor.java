@@ -1,5 +1,6 @@
 package io.althing.cli.local;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.client.Althing;
 import io.althing.client.AlthingOptions;
 import io.althing.client.error.AccessDeniedException;
@@ -44,7 +45,8 @@ public final class ClusterSupervisor {
     /// The processes that this JVM has started. Their arguments do not identify them at once.
     private final Map<LocalMember, Process> children = new ConcurrentHashMap<>();
 
-    /// The node, if this JVM has started it. Guarded by this.
+    /// The node, if this JVM has started it.
+    @GuardedBy("this")
     private @Nullable Process nodeChild;
 
     /// Set with the lock of this object, so that no member starts while a signal stops the others.

@@ -1,5 +1,6 @@
 package io.althing.cli.zookeeper;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -17,8 +18,11 @@ final class EnsembleChanges implements Watcher {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
+    @GuardedBy("lock")
     private SortedSet<String> paths = new TreeSet<>();
+    @GuardedBy("lock")
     private boolean isConnected;
+    @GuardedBy("lock")
     private boolean isIncomplete;
 
     /// What changed since the last call.

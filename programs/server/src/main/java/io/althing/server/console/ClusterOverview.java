@@ -1,5 +1,6 @@
 package io.althing.server.console;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -54,6 +55,7 @@ public final class ClusterOverview implements AutoCloseable {
     private final SharedResult<JsonObject> picture = new SharedResult<>(FRESH, this::collect);
 
     /// Created by the first request; guarded by this object.
+    @GuardedBy("this")
     private @Nullable PeerQueryClient call;
 
     /// @param answeredMillis when the member last responded, in ms since 1970; 0 for never

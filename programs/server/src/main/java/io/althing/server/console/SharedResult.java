@@ -1,5 +1,6 @@
 package io.althing.server.console;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -14,7 +15,9 @@ final class SharedResult<T> {
     /// Guards the fields below.
     private final ReentrantLock lock = new ReentrantLock();
 
+    @GuardedBy("lock")
     private @Nullable T last;
+    @GuardedBy("lock")
     private long lastNanos;
 
     SharedResult(Duration fresh, Supplier<T> compute) {

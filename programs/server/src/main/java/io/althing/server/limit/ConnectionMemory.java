@@ -1,5 +1,6 @@
 package io.althing.server.limit;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.metrics.LogThrottle;
 import java.util.Comparator;
 import java.util.Set;
@@ -26,7 +27,7 @@ public final class ConnectionMemory {
     private final Set<FlowControl> connections = ConcurrentHashMap.newKeySet();
     private final LongAdder closed = new LongAdder();
 
-    /// Guarded by itself.
+    @GuardedBy("itself")
     private final LogThrottle throttle = new LogThrottle();
 
     ConnectionMemory(long bytesMax, long connectionBytesMax) {

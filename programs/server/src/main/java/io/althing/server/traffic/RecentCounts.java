@@ -1,8 +1,12 @@
 package io.althing.server.traffic;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /// By how much a counter grew in each of the last seconds. Any thread; its lock guards the fields.
 final class RecentCounts {
+    @GuardedBy("this")
     private final long[] seconds = new long[TrafficReport.RECENT_SECONDS];
+    @GuardedBy("this")
     private long total;
 
     /// Ends a second.

@@ -1,5 +1,6 @@
 package io.althing.stacks.plugin;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.gson.JsonObject;
 import io.althing.client.Althing;
 import io.althing.client.error.AlthingException;
@@ -55,7 +56,9 @@ public final class AlthingProvider implements Provider {
     private final @Nullable Althing shared;
 
     // Both are guarded by this object.
+    @GuardedBy("this")
     private ProviderSettings settings = new ProviderSettings(Value.object(Map.of()));
+    @GuardedBy("this")
     private @Nullable Althing own;
 
     /// Makes the provider.

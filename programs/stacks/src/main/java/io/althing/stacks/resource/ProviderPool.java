@@ -2,6 +2,7 @@ package io.althing.stacks.resource;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.gson.JsonArray;
 import io.althing.format.hcl.value.Value;
 import io.althing.stacks.config.ResourceConfig;
@@ -31,10 +32,15 @@ public final class ProviderPool implements AutoCloseable {
     private final Function<String, Provider> starter;
     private final Set<Validated> validated = ConcurrentHashMap.newKeySet();
     // The monitor guards all fields below.
+    @GuardedBy("this")
     private final Map<String, Provider> first = new HashMap<>();
+    @GuardedBy("this")
     private final Map<Configured, Provider> configured = new HashMap<>();
+    @GuardedBy("this")
     private final Map<Configured, String> refused = new HashMap<>();
+    @GuardedBy("this")
     private final Set<String> used = new HashSet<>();
+    @GuardedBy("this")
     private final List<Provider> started = new ArrayList<>();
 
     /// @param starter starts the provider with a source

@@ -1,5 +1,6 @@
 package io.althing.stacks.state;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +15,12 @@ import org.jspecify.annotations.Nullable;
 public final class WorkingState {
     private final StackBackend.Writer writer;
     // The monitor guards all fields below.
+    @GuardedBy("this")
     private final SortedMap<ObjectAddress, StateObject> objects;
     private final SortedSet<ResourceAddress> unknownCreations;
+    @GuardedBy("this")
     private StateFile written;
+    @GuardedBy("this")
     private boolean hasJournal;
 
     public WorkingState(JournaledState start, StackBackend.Writer writer) {

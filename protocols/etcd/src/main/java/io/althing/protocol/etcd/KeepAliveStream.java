@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.coordination.service.SessionsService;
 import io.althing.feature.coordination.state.CoordinationModule;
 import io.althing.feature.coordination.state.CoordinationQueries;
@@ -27,12 +28,16 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final Caller caller;
     private final EtcdResponses responses;
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
+    @GuardedBy("this")
     private int inProgress;
 
     /// Finished requests that are not replaced by new ones yet.
+    @GuardedBy("this")
     private int finished;
 
+    @GuardedBy("this")
     private boolean isHalfClosed;
+    @GuardedBy("this")
     private boolean isOver;
 
     KeepAliveStream(

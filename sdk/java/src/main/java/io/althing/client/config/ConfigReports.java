@@ -1,5 +1,6 @@
 package io.althing.client.config;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ConfigStatus;
 import io.althing.api.v1.ConfigsGrpc;
 import io.althing.api.v1.ReportConfigRequest;
@@ -42,11 +43,16 @@ final class ConfigReports {
     private final ReentrantLock lock = new ReentrantLock();
 
     /// The last report about each namespace.
+    @GuardedBy("lock")
     private final Map<ConfigName, ReportConfigRequest> reports = new LinkedHashMap<>();
 
+    @GuardedBy("lock")
     private final Set<ConfigName> due = new LinkedHashSet<>();
+    @GuardedBy("lock")
     private @Nullable Lease lease;
+    @GuardedBy("lock")
     private boolean isBusy;
+    @GuardedBy("lock")
     private boolean isClosed;
 
     ConfigReports(Rpc rpc, Leases leases) {

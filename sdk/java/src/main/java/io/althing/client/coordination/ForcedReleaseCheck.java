@@ -1,5 +1,6 @@
 package io.althing.client.coordination;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.MissingClaim;
 import io.althing.api.v1.ReviewClaimsRequest;
 import io.althing.api.v1.SessionClaim;
@@ -31,7 +32,9 @@ final class ForcedReleaseCheck {
     /// Guards all fields below. No code waits while it holds this lock.
     private final ReentrantLock lock = new ReentrantLock();
 
+    @GuardedBy("lock")
     private boolean isDue;
+    @GuardedBy("lock")
     private boolean isUnderWay;
 
     ForcedReleaseCheck(Rpc rpc, Session session) {

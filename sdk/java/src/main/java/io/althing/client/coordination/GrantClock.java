@@ -1,5 +1,6 @@
 package io.althing.client.coordination;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.LocksGrpc;
 import io.althing.api.v1.LookRequest;
 import io.althing.api.v1.Resource;
@@ -30,6 +31,7 @@ final class GrantClock {
     private final long pauseNanos;
 
     /// The latest reads, the newest last. Guarded by its own monitor.
+    @GuardedBy("itself")
     private final ArrayDeque<Seen> seen = new ArrayDeque<>();
 
     private final long askedNanos;

@@ -1,5 +1,6 @@
 package io.althing.client.coordination;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.OpenSessionRequest;
 import io.althing.api.v1.SessionsGrpc;
 import io.althing.client.lease.Leases;
@@ -25,6 +26,7 @@ public final class Sessions {
     /// Guards the field below. No code waits while it holds this lock.
     private final ReentrantLock lock = new ReentrantLock();
 
+    @GuardedBy("lock")
     private @Nullable Answer<Session> own;
 
     /// The grants of all sessions of this client.

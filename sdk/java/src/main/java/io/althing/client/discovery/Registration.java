@@ -1,5 +1,6 @@
 package io.althing.client.discovery;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.DrainInstanceRequest;
 import io.althing.api.v1.DrainInstanceResponse;
 import io.althing.api.v1.InstanceId;
@@ -55,10 +56,15 @@ public final class Registration implements AutoCloseable {
     /// Guards the fields below. No code waits while it holds this lock.
     private final ReentrantLock lock = new ReentrantLock();
 
+    @GuardedBy("lock")
     private ServiceInstance.State state;
+    @GuardedBy("lock")
     private @Nullable ReportHealthRequest report;
+    @GuardedBy("lock")
     private @Nullable Lease lease;
+    @GuardedBy("lock")
     private @Nullable InstanceId id;
+    @GuardedBy("lock")
     private boolean isClosed;
 
     Registration(Rpc rpc, Leases leases, InstanceOptions options, Consumer<Registration> onClose) {

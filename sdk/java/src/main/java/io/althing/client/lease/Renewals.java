@@ -1,5 +1,6 @@
 package io.althing.client.lease;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.SessionNews;
 import io.althing.client.rpc.OpenStream;
 import io.althing.client.rpc.Rpc;
@@ -38,10 +39,15 @@ final class Renewals {
     /// Guards all fields below. No code waits while it holds this lock, and sending does not block.
     private final ReentrantLock lock = new ReentrantLock();
 
+    @GuardedBy("lock")
     private final Map<Long, Kept> all = new HashMap<>();
+    @GuardedBy("lock")
     private @Nullable OpenStream<LeaseKeepAliveRequest> stream;
+    @GuardedBy("lock")
     private boolean isOpening;
+    @GuardedBy("lock")
     private int failuresInRow;
+    @GuardedBy("lock")
     private long lastAnswerNanos = System.nanoTime();
 
     Renewals(Rpc rpc) {

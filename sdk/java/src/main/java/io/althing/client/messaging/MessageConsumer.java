@@ -1,5 +1,6 @@
 package io.althing.client.messaging;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.Settlement;
 import io.althing.client.rpc.Rpc;
 import java.time.Duration;
@@ -32,8 +33,11 @@ public final class MessageConsumer implements AutoCloseable {
 
     private final Condition idle = lock.newCondition();
     private final ConsumerWindow<Delivered> window;
+    @GuardedBy("lock")
     private boolean isStarting;
+    @GuardedBy("lock")
     private boolean isCheckScheduled;
+    @GuardedBy("lock")
     private boolean isStopping;
 
     MessageConsumer(

@@ -1,5 +1,6 @@
 package io.althing.client.messaging;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ConsumeRequest;
 import io.althing.api.v1.ConsumeResponse;
 import io.althing.api.v1.MessagingGrpc;
@@ -38,27 +39,36 @@ final class MessageStream implements AutoCloseable {
 
     /// The total credit in messages, including credit not yet sent. After a reconnect, the first
     /// request sends all of it.
+    @GuardedBy("lock")
     private long messages;
 
+    @GuardedBy("lock")
     private long bytes;
+    @GuardedBy("lock")
     private UnsentChanges unsent = new UnsentChanges();
+    @GuardedBy("lock")
     private boolean isFlushScheduled;
 
     /// Withdrawals of credit that the member has not confirmed.
+    @GuardedBy("lock")
     private int unconfirmed;
 
     private final Condition confirmed = lock.newCondition();
     private volatile boolean hasOneAttempt;
+    @GuardedBy("lock")
     private boolean isClosed;
 
     /// The number of the current connection, which increases when a connection ends. A message's
     /// handle is valid only on its own connection.
+    @GuardedBy("lock")
     private long connection;
 
+    @GuardedBy("lock")
     private boolean isConnected;
 
     /// Why the cluster rejected the last connection; empty if it did not. It is kept so that a
     /// repeated reason, such as a missing topic, is logged as a warning only once.
+    @GuardedBy("lock")
     private String refusal = "";
 
     /// Creates a stream that is not started yet.

@@ -1,5 +1,6 @@
 package io.althing.client.messaging;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.TopicMessage;
 import io.althing.client.error.InvalidRequestException;
 import io.althing.client.error.QuotaExceededException;
@@ -58,6 +59,7 @@ final class PublishBatches {
     /// Guards the lanes. Requests are sent while this lock is held, which keeps them in order.
     private final ReentrantLock lock = new ReentrantLock();
 
+    @GuardedBy("lock")
     private final Map<String, Lane> lanes = new HashMap<>();
 
     /// Creates the batcher.

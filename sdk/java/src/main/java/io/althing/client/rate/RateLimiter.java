@@ -1,5 +1,6 @@
 package io.althing.client.rate;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.RateLimitsGrpc;
 import io.althing.api.v1.TakePermitsRequest;
 import io.althing.client.error.AlthingException;
@@ -66,11 +67,17 @@ public final class RateLimiter implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final PermitBuffer permitBuffer;
+    @GuardedBy("lock")
     private final LinkedHashSet<PendingAcquire> waiting = new LinkedHashSet<>();
+    @GuardedBy("lock")
     private boolean isAsking;
+    @GuardedBy("lock")
     private @Nullable ScheduledTask pause;
+    @GuardedBy("lock")
     private long noneBeforeNanos;
+    @GuardedBy("lock")
     private int missesInRow;
+    @GuardedBy("lock")
     private boolean isClosed;
 
     /// The clock, the timer and the callback executor that the limiter uses.

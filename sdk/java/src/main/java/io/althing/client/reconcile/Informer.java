@@ -1,5 +1,6 @@
 package io.althing.client.reconcile;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.CallInterruptedException;
 import io.althing.client.error.ClientClosedException;
@@ -77,9 +78,13 @@ public final class Informer<T> implements AutoCloseable {
     private final List<Listener<T>> listeners = new CopyOnWriteArrayList<>();
 
     // This object's monitor guards the fields below.
+    @GuardedBy("this")
     private final IndexedCopy<T> copy;
+    @GuardedBy("this")
     private long revision;
+    @GuardedBy("this")
     private @Nullable Watcher watcher;
+    @GuardedBy("this")
     private @Nullable AlthingException end;
 
     private Informer(Rpc rpc, Keys keys, Function<KeyValue, T> decoder) {

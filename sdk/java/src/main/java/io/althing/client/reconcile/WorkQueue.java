@@ -1,5 +1,6 @@
 package io.althing.client.reconcile;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,15 +24,24 @@ public final class WorkQueue<K> implements AutoCloseable {
     private record Due<K>(long nanos, long number, K key) {}
 
     // This object's monitor guards all fields.
+    @GuardedBy("this")
     private final long startNanos = System.nanoTime();
+    @GuardedBy("this")
     private final Set<K> ready = new LinkedHashSet<>();
+    @GuardedBy("this")
     private final Set<K> active = new HashSet<>();
+    @GuardedBy("this")
     private final Set<K> addedWhileActive = new HashSet<>();
+    @GuardedBy("this")
     private final Map<K, Integer> failures = new HashMap<>();
+    @GuardedBy("this")
     private final Map<K, Due<K>> dueByKey = new HashMap<>();
+    @GuardedBy("this")
     private final TreeSet<Due<K>> delayed =
             new TreeSet<>(Comparator.<Due<K>>comparingLong(Due::nanos).thenComparingLong(Due::number));
+    @GuardedBy("this")
     private long lastNumber;
+    @GuardedBy("this")
     private boolean isClosed;
 
     /// Queues a key now, and cancels its pending delayed addition, if any.

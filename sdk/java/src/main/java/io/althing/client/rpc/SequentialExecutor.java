@@ -1,5 +1,6 @@
 package io.althing.client.rpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
@@ -15,7 +16,9 @@ public final class SequentialExecutor implements Executor {
     /// Guards the two fields below. No code waits or runs tasks while it holds this lock.
     private final ReentrantLock lock = new ReentrantLock();
 
+    @GuardedBy("lock")
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+    @GuardedBy("lock")
     private boolean isRunning;
 
     public SequentialExecutor(Executor executor) {

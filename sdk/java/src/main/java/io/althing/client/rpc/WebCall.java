@@ -1,5 +1,6 @@
 package io.althing.client.rpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -33,6 +34,7 @@ final class WebCall<Q, A> extends ClientCall<Q, A> {
     private @Nullable Q request;
 
     /// The current socket. This object's monitor guards it and `isOver`.
+    @GuardedBy("this")
     private Socket socket = new Socket();
 
     private boolean isOver;

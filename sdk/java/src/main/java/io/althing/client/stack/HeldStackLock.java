@@ -1,5 +1,6 @@
 package io.althing.client.stack;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.althing.api.v1.AppendJournalRequest;
 import io.althing.api.v1.LockStateRequest;
@@ -40,6 +41,7 @@ public final class HeldStackLock implements AutoCloseable {
 
     /// The number of the last journal batch. It is guarded by this object's monitor, which also
     /// keeps the batches in order.
+    @GuardedBy("this")
     private long batches;
 
     private HeldStackLock(RemoteStack stack, Lease lease) {

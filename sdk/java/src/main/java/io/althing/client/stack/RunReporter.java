@@ -1,5 +1,6 @@
 package io.althing.client.stack;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ReportRunRequest;
 import io.althing.api.v1.RunStep;
 import io.althing.api.v1.StacksGrpc;
@@ -39,8 +40,10 @@ public final class RunReporter {
     private final Set<String> shown = new HashSet<>();
 
     /// The updates that wait to be sent. This object's monitor guards them and `sending`.
+    @GuardedBy("this")
     private final Queue<RunStep> unsent = new ArrayDeque<>();
 
+    @GuardedBy("this")
     private CompletableFuture<Boolean> sending = CompletableFuture.completedFuture(true);
 
     RunReporter(RemoteStack stack, String lockId, long number, List<Step> steps) {

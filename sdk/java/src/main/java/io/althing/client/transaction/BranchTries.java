@@ -1,5 +1,6 @@
 package io.althing.client.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.error.UnavailableException;
@@ -15,11 +16,14 @@ final class BranchTries {
     private final Transactions transactions;
     private final String id;
     private final String branch;
+    @GuardedBy("this")
     private final List<Answer<Long>> reports = new ArrayList<>();
+    @GuardedBy("this")
     private boolean isDone;
 
     /// The number of `try` calls that are in flight or ended without a clear reply. Each of them
     /// may still make a reservation.
+    @GuardedBy("this")
     private int unknown;
 
     BranchTries(Transactions transactions, String id, String branch) {

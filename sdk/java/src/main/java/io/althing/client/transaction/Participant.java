@@ -1,5 +1,6 @@
 package io.althing.client.transaction;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ParticipantCall;
 import io.althing.api.v1.ParticipateRequest;
 import io.althing.api.v1.ParticipateResponse;
@@ -35,10 +36,14 @@ public final class Participant implements AutoCloseable {
     /// The number of the current connection, which increases when a connection ends. Call numbers
     /// are valid only on their own connection, so replies to calls from an earlier connection are
     /// dropped.
+    @GuardedBy("lock")
     private long connection;
 
+    @GuardedBy("lock")
     private int running;
+    @GuardedBy("lock")
     private boolean isConnected;
+    @GuardedBy("lock")
     private boolean isStopping;
 
     Participant(Rpc rpc, String name, int concurrency, CallHandler handler, Consumer<Participant> onClose) {

@@ -1,5 +1,6 @@
 package io.althing.tasks.cluster;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,6 +46,7 @@ public final class WorkerAgent {
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     /// Guarded by this, so that no node starts after a stop.
+    @GuardedBy("this")
     private @Nullable Process node;
 
     private WorkerAgent(List<String> command) {

@@ -1,5 +1,6 @@
 package io.althing.tasks.control;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,14 +15,23 @@ public final class MemoryControlStore implements ControlStore {
     private static final int DEAD_ACTORS_MAX = 1000;
 
     // The monitor of this object guards all fields.
+    @GuardedBy("this")
     private final String secret;
+    @GuardedBy("this")
     private final List<ControlView.Node> nodes = new ArrayList<>();
+    @GuardedBy("this")
     private final List<ControlView.Job> jobs = new ArrayList<>();
+    @GuardedBy("this")
     private final Map<String, ControlView.Actor> actors = new LinkedHashMap<>();
+    @GuardedBy("this")
     private final Map<String, byte[]> creations = new HashMap<>();
+    @GuardedBy("this")
     private final Map<String, ControlView.Group> groups = new LinkedHashMap<>();
+    @GuardedBy("this")
     private final Deque<String> deadActors = new ArrayDeque<>();
+    @GuardedBy("this")
     private long revision = 1;
+    @GuardedBy("this")
     private boolean closed;
 
     public MemoryControlStore(String secret) {

@@ -1,5 +1,6 @@
 package io.althing.bench.subscription;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.bench.client.LatencyRecorder;
 import io.althing.bench.client.TimedWait;
 import io.althing.bench.client.Timing;
@@ -21,10 +22,14 @@ final class ChangeRounds {
     private final LatencyRecorder last = new LatencyRecorder("changes received by all");
 
     /// Guarded by this object, like the fields below.
+    @GuardedBy("this")
     private long number;
 
+    @GuardedBy("this")
     private int missing;
+    @GuardedBy("this")
     private long askedNanos;
+    @GuardedBy("this")
     private CompletableFuture<Void> all = new CompletableFuture<>();
 
     /// @param pauseSeconds after each change, for what clients do with it

@@ -1,5 +1,6 @@
 package io.althing.bench.subscription;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.bench.client.SdkClients;
 import io.althing.bench.client.TimedWait;
 import io.althing.bench.system.BenchCluster;
@@ -84,7 +85,7 @@ public final class DeadInstanceTrial implements Trial {
 
         private final int count;
 
-        /// Guarded by this object.
+        @GuardedBy("this")
         private final Histogram micros = new Histogram(3);
 
         private int present;

@@ -1,5 +1,6 @@
 package io.althing.chaos.lock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.testkit.process.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,6 +41,7 @@ final class LockClientProcesses implements AutoCloseable {
     private final List<Thread> faultThreads = new ArrayList<>();
 
     /// Guarded by this, as are the processes.
+    @GuardedBy("this")
     private final Set<Integer> harmed = new HashSet<>();
 
     private List<ProcessFault> processFaults = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.althing.chaos.lock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.althing.client.error.StaleTokenException;
@@ -28,10 +29,14 @@ final class RegisterServer implements AutoCloseable {
     private final HttpGuard guard = new HttpGuard();
 
     /// The following fields are guarded by this.
+    @GuardedBy("this")
     private final Map<String, Long> numbers = new HashMap<>();
 
+    @GuardedBy("this")
     private final Map<String, Long> greatest = new HashMap<>();
+    @GuardedBy("this")
     private List<Write> writes = new ArrayList<>();
+    @GuardedBy("this")
     private long refusedReads;
 
     /// One received write.

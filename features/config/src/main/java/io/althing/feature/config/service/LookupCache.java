@@ -1,5 +1,6 @@
 package io.althing.feature.config.service;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.config.state.ConfigLookup;
 import io.althing.feature.config.state.ConfigReader;
 import io.althing.feature.config.state.model.ConfigClient;
@@ -17,7 +18,9 @@ final class LookupCache {
 
     private record Key(NamespaceId namespace, String zone) {}
 
+    @GuardedBy("this")
     private final Map<Key, ConfigLookup> lookups = new HashMap<>();
+    @GuardedBy("this")
     private long storeRevision;
 
     /// Returns what [ConfigReader#lookup] of this reader returns.

@@ -1,5 +1,6 @@
 package io.althing.feature.config.service;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.config.state.ConfigOperation;
 import io.althing.feature.config.state.ConfigRequest;
 import io.althing.feature.config.state.EffectiveConfig;
@@ -24,9 +25,12 @@ public final class SentReleases {
     private record Sent(ConfigClient client, long release) {}
 
     /// The release of each client since [#forget].
+    @GuardedBy("this")
     private final Map<Recipient, Long> known = new HashMap<>();
 
+    @GuardedBy("this")
     private final SequencedMap<Recipient, Sent> waiting = new LinkedHashMap<>();
+    @GuardedBy("this")
     private Runnable wake = () -> {};
 
     /// Returns the one collection of a member.

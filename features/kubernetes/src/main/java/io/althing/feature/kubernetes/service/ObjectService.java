@@ -1,5 +1,6 @@
 package io.althing.feature.kubernetes.service;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.kubernetes.api.LocalObjects;
 import io.althing.feature.kubernetes.api.ObjectApi;
 import io.althing.feature.kubernetes.api.ObjectApis;
@@ -54,7 +55,7 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
     final WriteCounts writes;
     private final Function<Caller, StoreLink> clientLinks;
 
-    /// Guarded by this.
+    @GuardedBy("this")
     private @Nullable CompletableFuture<?> firstObjects;
 
     /// @param clientLinks returns the link for a client's requests

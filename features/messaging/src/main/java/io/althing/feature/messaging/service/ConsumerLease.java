@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.service;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.controller.ControllerContext;
@@ -19,8 +20,11 @@ public final class ConsumerLease implements AutoCloseable {
 
     private final ConnectedConsumers consumers;
     private final Member member;
+    @GuardedBy("this")
     private @Nullable CompletableFuture<Long> current;
+    @GuardedBy("this")
     private long currentId;
+    @GuardedBy("this")
     private boolean isClosed;
 
     ConsumerLease(ConnectedConsumers consumers) {

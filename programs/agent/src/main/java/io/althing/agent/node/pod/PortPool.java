@@ -1,6 +1,7 @@
 package io.althing.agent.node.pod;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.kubernetes.object.AssignedPorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ public final class PortPool {
     private final int count;
 
     /// The ports that are in use by pods. Guarded by this, like `position`.
+    @GuardedBy("this")
     private final Set<Integer> assigned = new HashSet<>();
 
     private int position;

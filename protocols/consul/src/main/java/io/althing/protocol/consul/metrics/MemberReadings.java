@@ -1,5 +1,6 @@
 package io.althing.protocol.consul.metrics;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.consul.state.ConsulModule;
 import io.althing.feature.consul.state.ConsulView;
 import io.althing.feature.registry.state.RegistryModule;
@@ -21,7 +22,8 @@ public final class MemberReadings {
     /// Quantiles are of the time since a reading that is at least this old. So is Consul's interval.
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// The last two readings of each timer that began a window. Guarded by this.
+    /// The last two readings of each timer that began a window.
+    @GuardedBy("this")
     private final Map<String, Window> windows = new TreeMap<>();
 
     private record Window(Histogram.@Nullable Values older, Histogram.Values newer, long newerNanos) {}

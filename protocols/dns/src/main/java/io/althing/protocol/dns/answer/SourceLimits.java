@@ -1,5 +1,6 @@
 package io.althing.protocol.dns.answer;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.net.InetAddress;
 import java.util.Arrays;
 
@@ -23,7 +24,9 @@ public final class SourceLimits {
     private final int salt;
 
     /// Guarded by this, as is [#beginNanos].
+    @GuardedBy("this")
     private final int[] counters = new int[COUNTERS];
+    @GuardedBy("this")
     private long beginNanos;
 
     /// @param perSecond most full responses to a network

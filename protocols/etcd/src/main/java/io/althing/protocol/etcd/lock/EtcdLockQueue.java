@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd.lock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.Member;
 import io.althing.platform.waiting.CallbackExecutor;
 import io.althing.platform.waiting.WatchSubscription;
@@ -42,13 +43,17 @@ final class EtcdLockQueue {
     private final LockQueueOrder order = new LockQueueOrder();
 
     /// Waiters by the create revision of their key.
+    @GuardedBy("this")
     private final TreeMap<Long, List<Waiter>> waiting = new TreeMap<>();
 
+    @GuardedBy("this")
     private @Nullable WatchSubscription subscription;
 
     /// The revision of [#order].
+    @GuardedBy("this")
     private long revision;
 
+    @GuardedBy("this")
     private boolean isClosed;
 
     EtcdLockQueue(Member member, CallbackExecutor executor, KeyRange keys) {

@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd.lock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.althing.node.Member;
 import io.althing.platform.grpc.ByteStrings;
@@ -32,6 +33,7 @@ public final class EtcdLockQueues {
     final Revocations revocations;
 
     /// By first key. Guarded by the lock of `this`, which is taken before that of a queue.
+    @GuardedBy("this")
     private final Map<Bytes, Entry> queues = new HashMap<>();
 
     public EtcdLockQueues(Member member, WaitingCalls waitingCalls, Revocations revocations) {

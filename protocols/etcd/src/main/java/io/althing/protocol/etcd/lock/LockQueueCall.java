@@ -1,5 +1,6 @@
 package io.althing.protocol.etcd.lock;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import io.althing.node.Member;
 import io.althing.platform.controller.ControllerContext;
@@ -55,8 +56,9 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
     private final WaitingCall<A> call;
     private final HeadResponse<A> headResponse;
 
-    // Guarded by the lock of `this`.
+    @GuardedBy("this")
     private @Nullable QueueEntry entry;
+    @GuardedBy("this")
     private boolean isCancelled;
 
     LockQueueCall(

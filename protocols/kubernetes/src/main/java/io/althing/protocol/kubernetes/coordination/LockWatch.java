@@ -4,6 +4,7 @@ import static io.althing.feature.coordination.state.CoordinationTables.HOLDS;
 import static io.althing.feature.coordination.state.CoordinationTables.RESOURCES;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.coordination.state.ResourceId;
 import io.althing.feature.kubernetes.api.EncodedObject;
 import io.althing.feature.kubernetes.api.ListPart;
@@ -50,7 +51,9 @@ final class LockWatch implements ObjectWatch, ChangeFeed.Listener {
     private volatile boolean isBookmarkDue;
 
     // Guarded by this. The oldest change comes first.
+    @GuardedBy("this")
     private final SequencedMap<ResourceId, Pending> changes = new LinkedHashMap<>();
+    @GuardedBy("this")
     private long seenRevision;
 
     // Used by one call of next at a time.

@@ -1,5 +1,6 @@
 package io.althing.protocol.kubernetes.http;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.endpoint.HttpStream;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.metrics.PrometheusText;
@@ -39,8 +40,9 @@ public final class CallsInProgress {
 
     private volatile boolean isDraining;
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Map<String, Integer> byUser = new HashMap<>();
+    @GuardedBy("this")
     private int count;
 
     public CallsInProgress(ResponseBudget budget) {

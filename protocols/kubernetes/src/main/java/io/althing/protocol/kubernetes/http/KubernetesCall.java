@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.UserInfo;
@@ -55,6 +56,7 @@ public final class KubernetesCall {
     private final HttpHeaders responseHeaders = new DefaultHttpHeaders();
 
     /// Guarded by itself: the checks of a write run on other threads.
+    @GuardedBy("itself")
     private final Set<String> warnings = new LinkedHashSet<>();
 
     private int warningBytes;

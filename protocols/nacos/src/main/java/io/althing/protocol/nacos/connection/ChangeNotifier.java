@@ -1,6 +1,7 @@
 package io.althing.protocol.nacos.connection;
 
 import com.alibaba.nacos.api.remote.request.ServerRequest;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -13,7 +14,9 @@ public final class ChangeNotifier {
     private final Connection connection;
     private final Executor executor;
     private final Supplier<ServerRequest> request;
+    @GuardedBy("this")
     private boolean isDue;
+    @GuardedBy("this")
     private boolean isUnderWay;
 
     /// @param executor runs `request`

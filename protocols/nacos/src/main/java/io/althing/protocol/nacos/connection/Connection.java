@@ -2,6 +2,7 @@ package io.althing.protocol.nacos.connection;
 
 import com.alibaba.nacos.api.remote.request.ClientDetectionRequest;
 import com.alibaba.nacos.api.remote.request.ServerRequest;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.protocol.nacos.wire.Messages;
 import io.althing.protocol.nacos.wire.Payload;
 import io.althing.store.data.Limit;
@@ -29,17 +30,23 @@ public final class Connection {
     private final String id;
     private final String certificateUser;
     private final ScheduledExecutorService timers;
+    @GuardedBy("this")
     private final List<Runnable> atEnd = new ArrayList<>();
 
     /// Requests of the server without a response yet, by id.
+    @GuardedBy("this")
     private final Map<String, Push> pushes = new HashMap<>();
 
     /// Whether the client has connected after the member began to stop.
     volatile boolean isTooLate;
 
+    @GuardedBy("this")
     private Description description = Description.NONE;
+    @GuardedBy("this")
     private @Nullable StreamObserver<Payload> stream;
+    @GuardedBy("this")
     private long lastRequest;
+    @GuardedBy("this")
     private boolean isOver;
     private volatile long heardNanos = System.nanoTime();
 

@@ -1,5 +1,6 @@
 package io.althing.protocol.nacos.connection;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.store.data.Limit;
@@ -17,6 +18,7 @@ public final class Subscriptions<K> {
     @Limit(of = "subscriptions of a connection")
     public static final int MAX = 10_000;
 
+    @GuardedBy("this")
     private final Map<Connection, Map<K, Runnable>> all = new HashMap<>();
 
     /// Begins a subscription, unless the connection has it.

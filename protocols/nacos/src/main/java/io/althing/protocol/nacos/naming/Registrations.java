@@ -1,6 +1,7 @@
 package io.althing.protocol.nacos.naming;
 
 import com.alibaba.nacos.api.naming.pojo.Instance;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryRequest;
 import io.althing.feature.registry.state.RegistryView;
@@ -77,8 +78,11 @@ final class Registrations implements AutoCloseable {
 
     /// What one connection has registered. Its lock guards the fields.
     private static final class Registrant {
+        @GuardedBy("this")
         private final Map<ServiceId, Registered> services = new HashMap<>();
+        @GuardedBy("this")
         private long changes;
+        @GuardedBy("this")
         private @Nullable CompletableFuture<Long> lease;
 
         /// Begins to replace the instances in a service.

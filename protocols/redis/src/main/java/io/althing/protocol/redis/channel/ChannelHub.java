@@ -1,5 +1,6 @@
 package io.althing.protocol.redis.channel;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.command.RedisGlob;
 import io.althing.feature.redis.state.data.RedisTables;
@@ -61,7 +62,8 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
     private final Map<Bytes, Set<Receiver>> channels = new ConcurrentHashMap<>();
     private final Map<Bytes, Set<Receiver>> patterns = new ConcurrentHashMap<>();
 
-    /// Opened for the first subscriber. Guarded by this.
+    /// Opened for the first subscriber.
+    @GuardedBy("this")
     private @Nullable ChangeFeed feed;
 
     public ChannelHub(ProtocolContext context) {

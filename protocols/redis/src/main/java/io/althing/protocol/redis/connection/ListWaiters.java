@@ -1,5 +1,6 @@
 package io.althing.protocol.redis.connection;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisTables;
@@ -19,7 +20,8 @@ final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
     private final ProtocolContext context;
     private final Map<RedisKey, Set<CompletableFuture<Boolean>>> waiters = new ConcurrentHashMap<>();
 
-    /// Opened for the first waiter. Guarded by this.
+    /// Opened for the first waiter.
+    @GuardedBy("this")
     private @Nullable ChangeFeed feed;
 
     ListWaiters(ProtocolContext context) {

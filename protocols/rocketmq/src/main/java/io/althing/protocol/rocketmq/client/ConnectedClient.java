@@ -4,6 +4,7 @@ import apache.rocketmq.v2.ClientType;
 import apache.rocketmq.v2.Resource;
 import apache.rocketmq.v2.Settings;
 import apache.rocketmq.v2.TelemetryCommand;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.messaging.service.ConsumerLease;
 import io.althing.protocol.rocketmq.wire.ResourceNames;
 import io.grpc.stub.StreamObserver;
@@ -27,6 +28,7 @@ public final class ConnectedClient {
     private volatile ClientType type = ClientType.PUSH_CONSUMER;
     private volatile long heardNanos = System.nanoTime();
     private volatile boolean hasEnded;
+    @GuardedBy("this")
     private boolean isComplete;
 
     /// @param stream null if the client has lost it and takes messages as a push consumer

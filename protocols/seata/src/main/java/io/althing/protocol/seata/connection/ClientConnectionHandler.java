@@ -1,5 +1,6 @@
 package io.althing.protocol.seata.connection;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.platform.endpoint.ClientConnection;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClientConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     private static final System.Logger LOG = System.getLogger(ClientConnectionHandler.class.getName());
 
-    /// Clients need no login to cause these lines. Guarded by itself.
+    /// Clients need no login to cause these lines.
+    @GuardedBy("itself")
     private static final LogThrottle LOG_THROTTLE = new LogThrottle();
 
     /// With more requests under way, nothing more is read from the client.

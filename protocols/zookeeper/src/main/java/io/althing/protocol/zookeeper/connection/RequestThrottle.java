@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.connection;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
@@ -18,7 +19,7 @@ final class RequestThrottle {
     private static final System.Logger LOG = System.getLogger(RequestThrottle.class.getName());
     private static final int PING_XID = -2;
 
-    /// Guarded by itself.
+    @GuardedBy("itself")
     private static final LogThrottle REFUSALS = new LogThrottle();
 
     /// These keep a session alive, or come before its user is known.

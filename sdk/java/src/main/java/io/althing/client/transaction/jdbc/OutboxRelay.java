@@ -1,5 +1,6 @@
 package io.althing.client.transaction.jdbc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.ClientClosedException;
 import io.althing.client.error.InvalidRequestException;
@@ -57,7 +58,9 @@ public final class OutboxRelay implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
+    @GuardedBy("lock")
     private boolean isWoken;
+    @GuardedBy("lock")
     private boolean isClosed;
 
     private OutboxRelay(Transactions transactions, DataSource dataSource) {

@@ -1,5 +1,6 @@
 package io.althing.spring.config;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.client.Althing;
 import io.althing.client.config.ConfigFile;
 import io.althing.client.config.ConfigName;
@@ -47,8 +48,11 @@ final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
     private final AlthingProperties properties;
 
     // This object's monitor guards these fields and all changes of values.
+    @GuardedBy("this")
     private final Set<String> changedBeforeStart = new HashSet<>();
+    @GuardedBy("this")
     private @Nullable PropertiesRebinder rebinder;
+    @GuardedBy("this")
     private boolean isStarted;
 
     private final List<LivePropertySource> sources = new CopyOnWriteArrayList<>();

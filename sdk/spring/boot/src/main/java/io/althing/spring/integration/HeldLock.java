@@ -1,5 +1,6 @@
 package io.althing.spring.integration;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.client.coordination.Grant;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotHeldException;
@@ -21,9 +22,13 @@ final class HeldLock {
     /// Guards the fields below against the timer of the time to live, which runs on another thread.
     private final ReentrantLock lock = new ReentrantLock();
 
+    @GuardedBy("lock")
     private int entries = 1;
+    @GuardedBy("lock")
     private Duration ttl;
+    @GuardedBy("lock")
     private long endNanos;
+    @GuardedBy("lock")
     private boolean isExpired;
 
     /// Records a new hold.

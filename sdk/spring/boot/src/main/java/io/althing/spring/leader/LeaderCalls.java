@@ -1,5 +1,6 @@
 package io.althing.spring.leader;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -16,6 +17,7 @@ final class LeaderCalls {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition ended = lock.newCondition();
+    @GuardedBy("lock")
     private final Set<LeaderCall> running = new HashSet<>();
 
     /// One running method and its thread.

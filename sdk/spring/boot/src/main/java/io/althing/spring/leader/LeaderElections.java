@@ -1,5 +1,6 @@
 package io.althing.spring.leader;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.client.coordination.Leadership;
 import io.althing.client.coordination.Locks;
 import io.althing.client.error.SessionLostException;
@@ -33,8 +34,11 @@ public final class LeaderElections implements SmartLifecycle {
     /// Guards all fields below. No code waits while it holds this lock.
     private final ReentrantLock lock = new ReentrantLock();
 
+    @GuardedBy("lock")
     private final Set<String> wanted = new TreeSet<>();
+    @GuardedBy("lock")
     private final Map<String, Candidate> standing = new TreeMap<>();
+    @GuardedBy("lock")
     private boolean isRunning;
 
     /// Creates the elections, without starting them.

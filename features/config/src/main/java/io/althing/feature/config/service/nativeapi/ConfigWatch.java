@@ -1,5 +1,6 @@
 package io.althing.feature.config.service.nativeapi;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ClientConfig;
 import io.althing.api.v1.WatchConfigRequest;
 import io.althing.api.v1.WatchConfigResponse;
@@ -33,11 +34,17 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     private final Consumer<ConfigWatch> onEnd;
 
     // Guarded by this, as all fields below.
+    @GuardedBy("this")
     private final Map<NamespaceId, Watched> all = new LinkedHashMap<>();
+    @GuardedBy("this")
     private ConfigClient client = ConfigClient.NONE;
+    @GuardedBy("this")
     private boolean isDescribed;
+    @GuardedBy("this")
     private boolean isReading;
+    @GuardedBy("this")
     private boolean isIdle;
+    @GuardedBy("this")
     private boolean isOver;
 
     /// A namespace with what the client has of it.

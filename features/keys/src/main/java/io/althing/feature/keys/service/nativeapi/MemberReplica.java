@@ -1,5 +1,6 @@
 package io.althing.feature.keys.service.nativeapi;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.CommitKeysRequest;
 import io.althing.api.v1.CommitRequest;
 import io.althing.feature.keys.service.KeysReplica;
@@ -55,7 +56,8 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
     private final StateAccess<KeysOperation> state;
     private final LongAdder conflicts = new LongAdder();
 
-    /// The conflicts since the last report. Guarded by itself.
+    /// The conflicts since the last report.
+    @GuardedBy("itself")
     private final Map<KeyName, Long> unreported = new HashMap<>();
 
     public MemberReplica(ProtocolContext context) {

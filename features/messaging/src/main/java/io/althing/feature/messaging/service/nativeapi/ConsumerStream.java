@@ -1,5 +1,6 @@
 package io.althing.feature.messaging.service.nativeapi;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ConsumeRequest;
 import io.althing.api.v1.ConsumeResponse;
 import io.althing.api.v1.Settlement;
@@ -61,19 +62,29 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private final Consumer<ConsumerStream> ended;
     private final ConsumerLease lease;
     private final CallMemory memory = CallMemory.current();
+    @GuardedBy("this")
     private @Nullable ConsumeRequest first;
+    @GuardedBy("this")
     private @Nullable SettlementBatch unsettled;
+    @GuardedBy("this")
     private int settlementsUnderWay;
     /// Those that are not confirmed yet.
+    @GuardedBy("this")
     private int withdrawals;
 
+    @GuardedBy("this")
     private long messages;
+    @GuardedBy("this")
     private long bytes;
+    @GuardedBy("this")
     private boolean isTaking;
+    @GuardedBy("this")
     private boolean isIdle;
+    @GuardedBy("this")
     private boolean isOver;
 
     /// Ends the request that waits for messages now. Each has its own: it refers to the messages that came.
+    @GuardedBy("this")
     private CompletableFuture<Void> abandoned = new CompletableFuture<>();
 
     ConsumerStream(

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.healthcheck;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.registry.service.healthcheck.probe.CheckResult;
 import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.CheckDefinition;
@@ -29,7 +30,7 @@ public final class CheckSchedule implements AutoCloseable {
     private final Timers timers;
     private final RandomGenerator random;
 
-    /// Guarded by this.
+    @GuardedBy("this")
     private final Map<CheckId, Repetition> repetitions = new HashMap<>();
 
     /// The time of a schedule: that of a controller, or that of an agent.

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.nativeapi;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ServiceSubscriber;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 public final class Subscribers {
     // Guarded by this, as the two sets. No code waits or calls a subscription's locked methods while it
     // holds the lock.
+    @GuardedBy("this")
     private final Map<String, Set<InstanceSubscription>> subscriptions = new HashMap<>();
 
     /// The services that have lost a subscription since [#takeLost].

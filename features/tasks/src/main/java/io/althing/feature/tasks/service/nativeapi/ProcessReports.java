@@ -1,5 +1,6 @@
 package io.althing.feature.tasks.service.nativeapi;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ListTaskReportsResponse;
 import io.althing.api.v1.TaskCall;
 import io.althing.api.v1.TaskReport;
@@ -33,9 +34,13 @@ public final class ProcessReports {
     private record Received(TaskReport report, long atNanos) {}
 
     private final LongSupplier clockNanos;
+    @GuardedBy("this")
     private final SequencedMap<String, Received> processes = new LinkedHashMap<>();
+    @GuardedBy("this")
     private final SequencedMap<List<String>, TaskCall> calls = new LinkedHashMap<>();
+    @GuardedBy("this")
     private long finished;
+    @GuardedBy("this")
     private long failed;
 
     public ProcessReports(LongSupplier clockNanos) {

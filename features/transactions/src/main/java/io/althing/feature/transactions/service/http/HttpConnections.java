@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.service.http;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.transactions.service.ParticipantAddresses;
 import io.althing.platform.OutboundThreads;
 import io.netty.bootstrap.Bootstrap;
@@ -42,6 +43,7 @@ public final class HttpConnections {
     private final Map<Peer, Deque<HttpConnection>> idle = new HashMap<>();
 
     /// Guarded by this. Loading the trusted certificates takes long.
+    @GuardedBy("this")
     private @Nullable SslContext tls;
 
     /// @param address the one that was allowed

@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.service.nativeapi;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ParticipantAnswer;
 import io.althing.api.v1.ParticipantGrpc;
 import io.althing.feature.transactions.service.CallOutcomes;
@@ -33,6 +34,7 @@ public final class GrpcCaller implements ParticipantCaller, AutoCloseable {
     private final boolean isEncrypted;
 
     /// Guarded by this. The one that was used longest ago is first.
+    @GuardedBy("this")
     private final Map<Peer, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
 
     private record Peer(String authority, InetAddress address, int port) {}

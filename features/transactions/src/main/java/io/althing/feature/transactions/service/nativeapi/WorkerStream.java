@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.service.nativeapi;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ParticipantAnswer;
 import io.althing.api.v1.ParticipateRequest;
 import io.althing.api.v1.ParticipateResponse;
@@ -32,11 +33,17 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     private volatile String name = "";
 
     // Guarded by this, as all fields below.
+    @GuardedBy("this")
     private final Map<Long, WorkerCall> running = new HashMap<>();
+    @GuardedBy("this")
     private @Nullable Subscription admission;
+    @GuardedBy("this")
     private long lastCall;
+    @GuardedBy("this")
     private int concurrency = CONCURRENCY;
+    @GuardedBy("this")
     private boolean isIdle;
+    @GuardedBy("this")
     private boolean isOver;
 
     WorkerStream(Workers workers, Caller caller, ServerCallStreamObserver<ParticipateResponse> out) {

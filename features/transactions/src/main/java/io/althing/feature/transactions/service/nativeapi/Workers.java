@@ -1,5 +1,6 @@
 package io.althing.feature.transactions.service.nativeapi;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ParticipateRequest;
 import io.althing.api.v1.ParticipateResponse;
 import io.althing.feature.transactions.service.CallOutcomes;
@@ -50,7 +51,9 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
     private volatile boolean isCoordinating;
 
     // Guarded by this, as the next field.
+    @GuardedBy("this")
     private final Set<WorkerStream> streams = new HashSet<>();
+    @GuardedBy("this")
     private final Map<String, Deque<WorkerCall>> waiting = new HashMap<>();
 
     /// A call for a program.

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.healthcheck.probe;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.registry.state.model.Health;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -24,8 +25,10 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     private final String title;
 
     /// Guarded by this, as is [#response]: the thread of the run reads both after a timeout.
+    @GuardedBy("this")
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
 
+    @GuardedBy("this")
     private @Nullable HttpResponse response;
 
     /// @param title the beginning of the output
