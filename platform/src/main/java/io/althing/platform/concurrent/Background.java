@@ -1,0 +1,97 @@
+package io.althing.platform.concurrent;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.node.metrics.LogThrottle;
+import java.lang.System.Logger.Level;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+/// Logs the failures of futures and timers whose result nobody waits for. A future stores the
+/// exception of its callback, so without this class a bug in a callback would leave no trace.
+///
+/// A failure that indicates a bug, such as a `NullPointerException`, is logged as a warning. Other
+/// failures, such as a rejected or cancelled request, are normal, and are logged at level DEBUG.
+public final class Background {
+    private static final System.Logger LOG = System.getLogger(Background.class.getName());
+    private static final Set<String> PACKAGES_OF_BUGS = Set.of("java.lang", "java.util");
+
+    @GuardedBy("itself")
+    private static final LogThrottle THROTTLE = new LogThrottle();
+
+    private Background() {}
+
+    /// Logs the failure of the last stage of a chain.
+    @SuppressWarnings("FutureReturnValueIgnored") // The failure of the returned stage has been logged.
+    public static void logFailure(CompletionStage<?> stage) {
+        stage.whenComplete((_, failure) -> {
+            if (failure != null) {
+                log(failure);
+            }
+        });
+    }
+
+    /// Runs a task once after a delay, and logs its failure.
+    @CanIgnoreReturnValue
+    public static ScheduledFuture<?> schedule(
+            ScheduledExecutorService timers, Runnable task, long delay, TimeUnit unit) {
+        return timers.schedule(logged(task), delay, unit);
+    }
+
+    /// Runs a task repeatedly, with a pause between two runs. A failed run is logged, and the task
+    /// runs again; the executor alone would cancel the task.
+    @CanIgnoreReturnValue
+    public static ScheduledFuture<?> scheduleWithFixedDelay(
+            ScheduledExecutorService timers, Runnable task, long firstDelay, long delay, TimeUnit unit) {
+        return timers.scheduleWithFixedDelay(logged(task), firstDelay, delay, unit);
+    }
+
+    /// Like [#scheduleWithFixedDelay], but the period is the time between the starts of two runs.
+    @CanIgnoreReturnValue
+    public static ScheduledFuture<?> scheduleAtFixedRate(
+            ScheduledExecutorService timers, Runnable task, long firstDelay, long period, TimeUnit unit) {
+        return timers.scheduleAtFixedRate(logged(task), firstDelay, period, unit);
+    }
+
+    private static Runnable logged(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException | Error failure) {
+                log(failure);
+            }
+        };
+    }
+
+    private static void log(Throwable failure) {
+        if (!isBug(failure)) {
+            LOG.log(Level.DEBUG, "event=background_failure", failure);
+            return;
+        }
+        synchronized (THROTTLE) {
+            if (THROTTLE.admit(failure.toString(), System.nanoTime()) >= 0) {
+                LOG.log(Level.WARNING, "event=background_defect", failure);
+            }
+        }
+    }
+
+    /// An `IllegalArgumentException` reports an invalid request. If the callback of a failed stage
+    /// throws, its exception is attached to the stage's failure as a suppressed one.
+    static boolean isBug(Throwable failure) {
+        if (Arrays.stream(failure.getSuppressed()).anyMatch(Background::isBug)) {
+            return true;
+        }
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return isBug(failure.getCause());
+        }
+        return failure instanceof Error
+                || (failure instanceof RuntimeException
+                        && !(failure instanceof IllegalArgumentException)
+                        && PACKAGES_OF_BUGS.contains(failure.getClass().getPackageName()));
+    }
+}
