@@ -211,9 +211,10 @@ outdated() {
     outdated_log=$root/target/outdated.log
     with_progress 'Looking for newer releases' "$outdated_log" find_updates \
         || fail "Maven failed; all of its output is in $outdated_log"
-    # Every module repeats what it inherits. Plugins that need a newer Maven than ours are listed under a heading.
+    # Every module repeats what it inherits, sometimes with unexpanded properties. Plugins that need a newer Maven than
+    # ours are listed under a heading.
     awk '/Require Maven/ { later = 1 } / --- / { later = 0 }
-        / -> / && !later { print $2, $(NF - 2), "->", $NF }' "$outdated_log" | sort -u | grep . \
+        / -> / && !later && !/[$][{]/ { print $2, $(NF - 2), "->", $NF }' "$outdated_log" | sort -u | grep . \
         || echo 'All libraries and plugins are current.'
 }
 

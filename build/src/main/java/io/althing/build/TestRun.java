@@ -194,6 +194,7 @@ final class TestRun {
         return lines;
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The timer only prints the progress.
     private int run(List<String> command, BuildTimes buildTimes, FailedTests failedTests)
             throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command)

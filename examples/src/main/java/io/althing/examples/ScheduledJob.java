@@ -93,6 +93,7 @@ public final class ScheduledJob {
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The task handles its failures.
     private static void start(ScheduledExecutorService clocks, ScheduledJob job, AtomicInteger tries) {
         clocks.scheduleAtFixedRate(
                 () -> {

@@ -2,6 +2,7 @@ package io.althing.platform;
 
 import io.althing.node.Member;
 import io.althing.node.membership.FeatureGate;
+import io.althing.platform.concurrent.Background;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -36,7 +37,7 @@ final class ModuleReadiness {
             ready.complete(null);
         } else if (!ready.isDone()) {
             try {
-                timers.schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                Background.schedule(timers, this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException _) {
                 // The member stops.
             }

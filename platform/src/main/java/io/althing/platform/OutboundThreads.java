@@ -1,6 +1,7 @@
 package io.althing.platform;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.node.transport.Channels;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -68,7 +69,7 @@ public final class OutboundThreads implements AutoCloseable {
             tasks.shutdownNow();
             lookups.shutdownNow();
             if (eventLoop != null) {
-                eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+                Channels.logFailure(eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS));
             }
         }
         try {

@@ -12,6 +12,7 @@ import io.althing.platform.authentication.HmacTokenProvider;
 import io.althing.platform.authentication.JwtTokenProvider;
 import io.althing.platform.authentication.PasswordHasher;
 import io.althing.platform.authentication.TokenProvider;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.MemberControllers;
 import io.althing.platform.grpc.CatchUpInterceptor;
 import io.althing.platform.grpc.ErrorInterceptor;
@@ -102,7 +103,8 @@ public final class ProtocolContext implements AutoCloseable {
         this.waitingCalls = new WaitingCalls(CallbackExecutor.inlineOrOn(watchExecutor), timers);
         this.leaderLossMonitor = LeaderLossMonitor.start(member, timers);
         leaderLossMonitor.addListener(waitingCalls::failMovable);
-        timers.scheduleAtFixedRate(
+        Background.scheduleAtFixedRate(
+                timers,
                 () -> revisionTimes.record(member.store().revision(), System.currentTimeMillis()),
                 0,
                 1,
@@ -110,7 +112,8 @@ public final class ProtocolContext implements AutoCloseable {
         this.userMeters = new UserMeters(
                 () -> member.store().auth(), account -> member.store().account(account), System::nanoTime);
         long sampleMillis = UserMeters.SAMPLE_PERIOD.toMillis();
-        timers.scheduleWithFixedDelay(userMeters::sample, sampleMillis, sampleMillis, TimeUnit.MILLISECONDS);
+        Background.scheduleWithFixedDelay(
+                timers, userMeters::sample, sampleMillis, sampleMillis, TimeUnit.MILLISECONDS);
         this.stateReaders = new StateReaders(member, userMeters, threads("state-reads"), watchExecutor, timers);
         this.controllers = new MemberControllers(member, blockingExecutor, timers, this::provided);
         this.modulesReady = ModuleReadiness.await(member, timers);

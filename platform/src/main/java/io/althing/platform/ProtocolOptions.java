@@ -29,7 +29,7 @@ public record ProtocolOptions(
         Path temporaryDirectory,
         boolean isPlaintextAllowed) {
     public static final ProtocolOptions DEFAULT = new ProtocolOptions(
-            Duration.ofSeconds(300), null, 10, 1_572_864, 0, 0, Duration.ofMillis(300), 0, Path.of("temporary"), false);
+            Duration.ofMinutes(5), null, 10, 1_572_864, 0, 0, Duration.ofMillis(300), 0, Path.of("temporary"), false);
 
     private static final int RESPONSES_PART_OF_HEAP = 4;
 

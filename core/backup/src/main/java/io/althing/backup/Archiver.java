@@ -75,6 +75,7 @@ public final class Archiver implements AutoCloseable {
     /// @param clock provides the timestamps of backups, and decides when a full backup is due or
     ///     expired
     /// @param name the member's name, which is used in thread names
+    @SuppressWarnings("FutureReturnValueIgnored") // runOnce handles its own failures.
     public static Archiver start(
             CommittedLog log,
             BackupStorage backupStorage,

@@ -54,6 +54,7 @@ final class HashChain {
 
     /// Writes the SHA-256 of the buffer's content behind that content, and returns the buffer's
     /// array. The array must have space for the hash.
+    @SuppressWarnings("ByteBufferBackingArray") // The buffer has its own array, without an offset.
     static byte[] appendHash(ByteBuffer content) {
         byte[] bytes = content.array();
         int length = content.position();

@@ -37,10 +37,13 @@ public final class HotKeys {
 
     @GuardedBy("lock")
     private HeavyHitters<Bytes> before = new HeavyHitters<>(CAPACITY);
+
     @GuardedBy("lock")
     private HeavyHitters<Bytes> present = new HeavyHitters<>(CAPACITY);
+
     @GuardedBy("lock")
     private long presentNanos;
+
     @GuardedBy("lock")
     private long beforeNanos;
 
@@ -66,6 +69,7 @@ public final class HotKeys {
         }
     }
 
+    @GuardedBy("lock")
     private void rotate(long nowNanos) {
         if (nowNanos - presentNanos < PERIOD_NANOS) {
             return;

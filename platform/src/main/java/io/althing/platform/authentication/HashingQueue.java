@@ -18,6 +18,7 @@ final class HashingQueue {
 
     @GuardedBy("this")
     private final SequencedMap<String, ArrayDeque<Runnable>> byAddress = new LinkedHashMap<>();
+
     @GuardedBy("this")
     private int waiting;
 

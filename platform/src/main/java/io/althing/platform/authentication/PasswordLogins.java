@@ -3,6 +3,7 @@ package io.althing.platform.authentication;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
+import io.althing.platform.concurrent.Background;
 import io.althing.store.auth.User;
 import io.althing.store.data.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -60,11 +61,11 @@ public final class PasswordLogins {
         var login = new Login(known == null ? "" : known.passwordHash(), new CompletableFuture<>());
         Login earlier = logins.putIfAbsent(attempt, login);
         if (earlier != null && earlier.passwordHash().equals(login.passwordHash())) {
-            earlier.result().thenAccept(then);
+            Background.logFailure(earlier.result().thenAccept(then));
             return;
         }
         logins.put(attempt, login);
-        login.result().thenAccept(then);
+        Background.logFailure(login.result().thenAccept(then));
         var compared = new AtomicReference<>("");
         Predicate<String> isKnown = hash -> {
             compared.set(hash);

@@ -3,6 +3,7 @@ package io.althing.platform.authentication;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
@@ -51,13 +52,14 @@ public final class TokenCallers {
             var client = exchange.client();
             var found = find(access, token.apply(request.headers()), client);
             request.retain();
-            found.thenAccept(caller -> handler.accept(exchange, caller)).whenComplete((_, failure) -> {
-                request.release();
-                if (failure != null) {
-                    RequestException error = RequestErrors.of(failure);
-                    exchange.respond(error.kind().httpStatus(), error.getMessage() + "\n");
-                }
-            });
+            Background.logFailure(found.thenAccept(caller -> handler.accept(exchange, caller))
+                    .whenComplete((_, failure) -> {
+                        request.release();
+                        if (failure != null) {
+                            RequestException error = RequestErrors.of(failure);
+                            exchange.respond(error.kind().httpStatus(), error.getMessage() + "\n");
+                        }
+                    }));
         });
     }
 

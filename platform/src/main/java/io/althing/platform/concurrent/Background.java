@@ -12,7 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Logs the failures of futures and timers whose result nobody waits for. A future stores the
+/// Logs the failures of futures and timers whose result no caller waits for. A future stores the
 /// exception of its callback, so without this class a bug in a callback would leave no trace.
 ///
 /// A failure that indicates a bug, such as a `NullPointerException`, is logged as a warning. Other

@@ -1,4 +1,4 @@
-/// Reports the failures of work whose result nobody waits for.
+/// Reports the failures of work whose result no caller waits for.
 @NullMarked
 package io.althing.platform.concurrent;
 

@@ -1,6 +1,7 @@
 package io.althing.platform.controller;
 
 import io.althing.node.environment.Cancellable;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.ControllerSpec.Placement;
 import io.althing.platform.error.RequestException;
 import java.io.IOException;
@@ -89,7 +90,7 @@ final class ControlLoop {
     }
 
     private void pass(Controller current, long nowMillis) {
-        confirmLeadership()
+        Background.logFailure(confirmLeadership()
                 .thenCompose(isLeader -> {
                     if (!isLeader) {
                         return Controller.next(Controller.IDLE);
@@ -107,7 +108,7 @@ final class ControlLoop {
                                 backOff(failure);
                             }
                         },
-                        context);
+                        context));
     }
 
     /// Another member may lead without this one knowing it, and may have changed the state. A read barrier

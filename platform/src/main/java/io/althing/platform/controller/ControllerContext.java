@@ -134,7 +134,7 @@ public final class ControllerContext implements Executor {
                 attempt(() -> listener.changed(events));
             }
 
-            /// After a failure the feed asks for compacted revisions again, which causes another restart.
+            // After a failure the feed asks for compacted revisions again, which causes another restart.
             @Override
             public long restart() {
                 long[] revision = {0};

@@ -26,7 +26,7 @@ enum ScalarShape implements Shape {
             case TEXT -> out.bytes.writeText((String) value);
             case BYTES -> out.bytes.writeBytes((Bytes) value);
             case DURATION -> {
-                writeNumber(((Duration) value).getSeconds(), out);
+                writeNumber(((Duration) value).toSeconds(), out);
                 writeNumber(((Duration) value).toNanosPart(), out);
             }
             case UUID ->

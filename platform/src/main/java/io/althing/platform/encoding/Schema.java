@@ -70,12 +70,12 @@ public final class Schema {
         for (String line : current) {
             if (level(line) > newestLevel) {
                 violations.add("the server has no such feature level: " + line);
-            } else if (committed.contains(line) || !owners.contains(owner(line))) {
-                continue;
-            } else if (line.contains(REQUIRED + " since ")) {
-                violations.add("earlier data lack this field, so it must be @Nullable: " + line);
-            } else if (level(line) <= committedLevel) {
-                violations.add("what is new needs @Since(" + (committedLevel + 1) + "): " + line);
+            } else if (!committed.contains(line) && owners.contains(owner(line))) {
+                if (line.contains(REQUIRED + " since ")) {
+                    violations.add("earlier data lack this field, so it must be @Nullable: " + line);
+                } else if (level(line) <= committedLevel) {
+                    violations.add("what is new needs @Since(" + (committedLevel + 1) + "): " + line);
+                }
             }
         }
         return violations;

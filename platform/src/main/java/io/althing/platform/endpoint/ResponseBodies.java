@@ -22,6 +22,7 @@ public final class ResponseBodies {
 
     /// Large bodies that are being sent.
     @GuardedBy("itself")
+    @SuppressWarnings("IdentityHashMapUsage") // Comparing large bodies by content would be slow.
     private final Map<Bytes, ByteBuf> bodies = new IdentityHashMap<>();
 
     public ResponseBodies(ResponseBudget budget) {

@@ -11,12 +11,16 @@ public final class CallMemory {
     static final Context.Key<CallMemory> CURRENT = Context.key("althing-call-memory");
 
     private final LongConsumer connection;
+
     @GuardedBy("this")
     private long heldBytes;
+
     @GuardedBy("this")
     private long requestBytes;
+
     @GuardedBy("this")
     private boolean isClaimed;
+
     @GuardedBy("this")
     private boolean isOver;
 

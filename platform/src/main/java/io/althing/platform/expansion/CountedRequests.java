@@ -128,6 +128,7 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
     /// send from another thread meanwhile.
     private static final class RefusableCall extends SimpleForwardingServerCall<InputStream, InputStream> {
         volatile boolean isOverMemory;
+
         @GuardedBy("this")
         private boolean isClosed;
 

@@ -61,6 +61,7 @@ public final class JsonGateway implements AutoCloseable {
     /// encoded message, the decoded one, and a text buffer that grows by copying.
     private static final int MEMORY_FACTOR = 6;
 
+    @SuppressWarnings("UnnecessaryLambda") // One named instance stands for no action.
     private static final Runnable NO_ACTION = () -> {};
 
     /// Receives the response. Used by one thread at a time.

@@ -2,6 +2,7 @@ package io.althing.platform.grpc;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.store.StoreView;
 import io.grpc.Metadata;
@@ -36,13 +37,13 @@ public final class CatchUpInterceptor implements ServerInterceptor {
         }
         var deferred = new DeferredCall<>(call, headers, next);
         CompletableFuture<Void> ready = isReady ? CompletableFuture.completedFuture(null) : modulesReady;
-        ready.thenRun(() -> member.awaitLinearizable(outcome -> {
+        Background.logFailure(ready.thenRun(() -> member.awaitLinearizable(outcome -> {
             switch (outcome) {
                 case Outcome.Unavailable<StoreView> unavailable ->
                     deferred.refuse(GrpcErrors.status(RequestErrors.of(unavailable)));
                 case Outcome.Answered<StoreView> _ -> deferred.start();
             }
-        }));
+        })));
         return deferred;
     }
 }

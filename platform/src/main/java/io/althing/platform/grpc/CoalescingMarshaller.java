@@ -63,6 +63,7 @@ public final class CoalescingMarshaller<M extends Message> implements Marshaller
         return List.of(single.parse(stream));
     }
 
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // The stream is only drained, never read.
     private final class Joined extends InputStream implements KnownLength, Drainable {
         private final M first;
         private final List<M> others;

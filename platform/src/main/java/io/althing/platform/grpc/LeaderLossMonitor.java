@@ -1,6 +1,7 @@
 package io.althing.platform.grpc;
 
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,7 +25,8 @@ public final class LeaderLossMonitor {
         LeaderLossMonitor leaderLossMonitor = new LeaderLossMonitor(member);
         long periodMillis = member.status().electionTimeoutMillis();
         // At a fixed rate, the checks that a pause has delayed would all run at once.
-        timers.scheduleWithFixedDelay(leaderLossMonitor::check, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
+        Background.scheduleWithFixedDelay(
+                timers, leaderLossMonitor::check, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
         return leaderLossMonitor;
     }
 

@@ -1,6 +1,7 @@
 package io.althing.platform.grpc;
 
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.ScheduledExecutorService;
@@ -33,8 +34,11 @@ public final class LeaderTransferWait {
         } else if (System.nanoTime() - deadlineNanos > 0) {
             call.onError(RequestErrors.transferTimedOut());
         } else {
-            timers.schedule(
-                    () -> await(member, timers, target, deadlineNanos, call, next), POLL_MILLIS, TimeUnit.MILLISECONDS);
+            Background.schedule(
+                    timers,
+                    () -> await(member, timers, target, deadlineNanos, call, next),
+                    POLL_MILLIS,
+                    TimeUnit.MILLISECONDS);
         }
     }
 }

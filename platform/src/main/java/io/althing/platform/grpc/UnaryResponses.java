@@ -2,6 +2,7 @@ package io.althing.platform.grpc;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.state.RefusalException;
@@ -79,12 +80,12 @@ public final class UnaryResponses {
             call.onError(RequestErrors.of(e));
             return;
         }
-        result.whenComplete((response, failure) -> {
+        Background.logFailure(result.whenComplete((response, failure) -> {
             if (failure == null) {
                 complete(call, response);
             } else {
                 call.onError(RequestErrors.of(failure));
             }
-        });
+        }));
     }
 }

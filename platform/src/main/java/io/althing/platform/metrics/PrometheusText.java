@@ -30,7 +30,7 @@ public final class PrometheusText {
     }
 
     public PrometheusText totals(double sum, long count) {
-        return line("_sum", sum).line("_count", count);
+        return line("_sum", sum).line("_count", (double) count);
     }
 
     private PrometheusText begin(String name, String help, String type) {
@@ -47,6 +47,11 @@ public final class PrometheusText {
         return line("", value, labels);
     }
 
+    /// Writes a whole number. Prometheus stores all values as doubles.
+    public PrometheusText sample(long value, String... labels) {
+        return sample((double) value, labels);
+    }
+
     /// Writes one histogram of the family that was begun last.
     ///
     /// @param labels names and values in turn
@@ -56,9 +61,9 @@ public final class PrometheusText {
         more[labels.length] = "le";
         for (int i = 0; i < values.cumulative().length; i++) {
             more[labels.length + 1] = number(values.bounds()[i]);
-            line("_bucket", values.cumulative()[i], more);
+            line("_bucket", (double) values.cumulative()[i], more);
         }
-        return line("_sum", values.sum(), labels).line("_count", values.count(), labels);
+        return line("_sum", values.sum(), labels).line("_count", (double) values.count(), labels);
     }
 
     private PrometheusText line(String suffix, double value, String... labels) {

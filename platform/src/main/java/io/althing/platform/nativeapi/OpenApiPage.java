@@ -2,6 +2,7 @@ package io.althing.platform.nativeapi;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -28,13 +29,13 @@ final class OpenApiPage {
     }
 
     void respond(HttpExchange exchange) {
-        document().whenComplete((json, failure) -> {
+        Background.logFailure(document().whenComplete((json, failure) -> {
             if (failure != null) {
                 exchange.respond(500, "the OpenAPI document cannot be made: " + failure.getMessage() + "\n");
             } else {
                 exchange.respond(HttpExchange.response(200, "application/json", Unpooled.wrappedBuffer(json)));
             }
-        });
+        }));
     }
 
     private synchronized CompletableFuture<byte[]> document() {

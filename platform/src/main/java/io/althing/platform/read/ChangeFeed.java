@@ -34,6 +34,7 @@ public final class ChangeFeed implements AutoCloseable {
     // Guarded by this, which is not held during callbacks.
     @GuardedBy("this")
     private @Nullable WatchSubscription watch;
+
     @GuardedBy("this")
     private boolean isClosed;
 

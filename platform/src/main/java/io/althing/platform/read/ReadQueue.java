@@ -41,6 +41,7 @@ public final class ReadQueue {
 
     private final ExecutorService threads;
     private final int waitingMax;
+
     @GuardedBy("this")
     private final SequencedMap<String, UserTasks> byUser = new LinkedHashMap<>();
 

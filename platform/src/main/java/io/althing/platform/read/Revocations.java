@@ -1,6 +1,7 @@
 package io.althing.platform.read;
 
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
 import io.althing.store.command.CommandResult.Failure;
@@ -25,7 +26,7 @@ public final class Revocations {
     public Revocations(Member member, Executor executor, ScheduledExecutorService timers) {
         this.member = member;
         this.known = member.store().auth();
-        timers.scheduleWithFixedDelay(() -> check(executor), 1, 1, TimeUnit.SECONDS);
+        Background.scheduleWithFixedDelay(timers, () -> check(executor), 1, 1, TimeUnit.SECONDS);
     }
 
     private void check(Executor executor) {

@@ -1,6 +1,7 @@
 package io.althing.platform.read;
 
 import io.althing.node.Outcome;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.CallMemory;
@@ -265,10 +266,10 @@ public final class StateAccess<O> {
             StreamObserver<T> call) {
         var out = (ServerCallStreamObserver<T>) call;
         var subscription = new CompletableFuture<Subscription>();
-        out.setOnCancelHandler(() -> subscription.thenAccept(Subscription::close));
+        out.setOnCancelHandler(() -> Background.logFailure(subscription.thenAccept(Subscription::close)));
         // An interceptor can end the call, too: when this member has lost its leader.
-        out.setOnCloseHandler(() -> subscription.thenAccept(Subscription::close));
-        out.setOnReadyHandler(() -> subscription.thenAccept(Subscription::resume));
+        out.setOnCloseHandler(() -> Background.logFailure(subscription.thenAccept(Subscription::close)));
+        out.setOnReadyHandler(() -> Background.logFailure(subscription.thenAccept(Subscription::resume)));
         subscription.complete(observe(caller, permission, Consistency.LINEARIZABLE, read, new Observer<>() {
             private boolean isOver;
 

@@ -1,5 +1,6 @@
 package io.althing.platform.usage;
 
+import io.althing.node.transport.Channels;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -22,7 +23,7 @@ public final class ByteCounter extends ChannelDuplexHandler {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         count(message);
-        context.write(message, promise);
+        Channels.write(context, message, promise);
     }
 
     private void count(Object message) {

@@ -48,6 +48,7 @@ public final class ClientMeter implements AutoCloseable {
 
     @GuardedBy("this")
     private boolean isClosed;
+
     @GuardedBy("this")
     private @Nullable String id;
 
@@ -60,6 +61,7 @@ public final class ClientMeter implements AutoCloseable {
     private long unchargedBytes;
 
     private volatile boolean isPaused;
+
     @GuardedBy("this")
     private long pausedUntilNanos;
 
@@ -153,6 +155,7 @@ public final class ClientMeter implements AutoCloseable {
         }
     }
 
+    @GuardedBy("this")
     private void charge(UserMeter to, UserLimits limits, long bytes, boolean mayPause) {
         to.bytes.add(bytes);
         if (!limits.isEmpty()) {
@@ -164,6 +167,7 @@ public final class ClientMeter implements AutoCloseable {
 
     /// The client waits for the debt of this moment and not for the user's later one, which other clients
     /// of the user could keep up forever.
+    @GuardedBy("this")
     private void pause(UserMeter of, UserLimit limit, long debtNanos, long nowNanos) {
         if (debtNanos > 0 && (!isPaused || nowNanos + debtNanos - pausedUntilNanos > 0)) {
             of.countDelay(limit);

@@ -1,6 +1,7 @@
 package io.althing.platform.usage;
 
 import com.google.protobuf.MessageLite;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.GrpcErrors;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -94,7 +95,7 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     private void after(long nanos, Runnable task) {
         try {
-            timers.schedule(task, nanos, TimeUnit.NANOSECONDS);
+            Background.schedule(timers, task, nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
             // The member stops.
             isOver = true;

@@ -13,8 +13,10 @@ final class TokenBucket {
 
     @GuardedBy("this")
     private long perSecond;
+
     @GuardedBy("this")
     private double tokens;
+
     @GuardedBy("this")
     private long filledNanos;
 

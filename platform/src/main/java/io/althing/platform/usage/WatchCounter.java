@@ -10,10 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// guards its fields.
 public final class WatchCounter implements AutoCloseable {
     private final UserMeters all;
+
     @GuardedBy("this")
     private @Nullable UserMeter user;
+
     @GuardedBy("this")
     private long count;
+
     @GuardedBy("this")
     private boolean isClosed;
 
@@ -53,6 +56,7 @@ public final class WatchCounter implements AutoCloseable {
         }
     }
 
+    @GuardedBy("this")
     private void change(long watches) {
         if (user != null) {
             user.watches.addAndGet(watches);

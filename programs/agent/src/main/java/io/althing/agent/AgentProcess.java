@@ -3,6 +3,7 @@ package io.althing.agent;
 import com.sun.net.httpserver.HttpServer;
 import io.althing.gossip.packet.GossipKeys;
 import io.althing.gossip.packet.PacketError;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.BrowserRules;
 import io.althing.protocol.dns.answer.DnsOptions;
 import io.althing.protocol.dns.answer.DnsResponder;
@@ -145,13 +146,17 @@ public final class AgentProcess implements AutoCloseable {
         gossip.join(options.join());
         http.start();
         if (configured != null) {
-            probes.scheduleWithFixedDelay(configured::poll, 0, PROBE_SECONDS, TimeUnit.SECONDS);
+            Background.scheduleWithFixedDelay(probes, configured::poll, 0, PROBE_SECONDS, TimeUnit.SECONDS);
         }
-        probes.scheduleWithFixedDelay(
-                () -> servers.probe(System.currentTimeMillis()), PROBE_SECONDS, PROBE_SECONDS, TimeUnit.SECONDS);
-        timers.scheduleWithFixedDelay(this::reloadKeys, 0, KEY_CHECK_SECONDS, TimeUnit.SECONDS);
-        timers.scheduleWithFixedDelay(
-                this::reportDropped, DROPPED_REPORT_SECONDS, DROPPED_REPORT_SECONDS, TimeUnit.SECONDS);
+        Background.scheduleWithFixedDelay(
+                probes,
+                () -> servers.probe(System.currentTimeMillis()),
+                PROBE_SECONDS,
+                PROBE_SECONDS,
+                TimeUnit.SECONDS);
+        Background.scheduleWithFixedDelay(timers, this::reloadKeys, 0, KEY_CHECK_SECONDS, TimeUnit.SECONDS);
+        Background.scheduleWithFixedDelay(
+                timers, this::reportDropped, DROPPED_REPORT_SECONDS, DROPPED_REPORT_SECONDS, TimeUnit.SECONDS);
         LOG.log(
                 System.Logger.Level.INFO,
                 "event=agent_started node={0} gossip={1} http={2} dns={3}",

@@ -39,12 +39,16 @@ final class CachedQuery {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
+
     @GuardedBy("lock")
     private @Nullable CachedResponse cached;
+
     @GuardedBy("lock")
     private boolean isConnected;
+
     @GuardedBy("lock")
     private boolean hasTried;
+
     @GuardedBy("lock")
     private long usedMillis;
 
@@ -81,6 +85,7 @@ final class CachedQuery {
         }
     }
 
+    @GuardedBy("lock")
     private boolean isAnswered(long index) {
         return cached == null ? hasTried : index == 0 || cached.response().index() != index;
     }

@@ -44,11 +44,15 @@ final class ConfiguredServices {
 
     @GuardedBy("this")
     private final Map<String, Definition> registered = new TreeMap<>();
+
     @GuardedBy("this")
     private ServiceFiles wanted;
+
     @GuardedBy("this")
     private ServiceFiles lastSeen;
+
     private volatile List<String> problems = List.of();
+
     @GuardedBy("this")
     private long polls;
 
@@ -70,6 +74,7 @@ final class ConfiguredServices {
         logIgnored();
     }
 
+    @GuardedBy("this")
     private void logIgnored() {
         if (!wanted.ignored().isEmpty()) {
             LOG.log(
@@ -97,6 +102,7 @@ final class ConfiguredServices {
         return problems.size();
     }
 
+    @GuardedBy("this")
     private void synchronize(boolean isAsked) {
         List<String> found = new ArrayList<>();
         try {
@@ -134,6 +140,7 @@ final class ConfiguredServices {
         return definition == null || definition.token().isEmpty() ? options.token() : definition.token();
     }
 
+    @GuardedBy("this")
     private void forgetRemoved(String kind) throws IOException {
         ServerResponse response = servers.get(uri(kind + "s"), options.token(), Servers.SHORT);
         if (response.status() == 200) {
@@ -146,6 +153,7 @@ final class ConfiguredServices {
         }
     }
 
+    @GuardedBy("this")
     private void deregister(List<String> found) throws IOException {
         for (String key : List.copyOf(owned)) {
             if (!wanted.definitions().containsKey(key)) {
@@ -164,6 +172,7 @@ final class ConfiguredServices {
         }
     }
 
+    @GuardedBy("this")
     private void register(List<String> found) throws IOException {
         if (owned.addAll(wanted.definitions().keySet())) {
             save();
@@ -193,6 +202,7 @@ final class ConfiguredServices {
         }
     }
 
+    @GuardedBy("this")
     private void save() throws IOException {
         Path written = file.resolveSibling(file.getFileName() + ".new");
         Files.write(written, owned.stream().map(ApiQuery::encoded).toList());

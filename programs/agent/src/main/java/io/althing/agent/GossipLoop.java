@@ -7,6 +7,7 @@ import io.althing.gossip.GossipInput;
 import io.althing.gossip.GossipOptions;
 import io.althing.gossip.message.Agent;
 import io.althing.gossip.message.GossipMessage;
+import io.althing.platform.concurrent.Background;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
@@ -67,7 +68,7 @@ final class GossipLoop implements AutoCloseable {
         execute(() -> {
             if (gossip.agents().size() == 1 && !others.isEmpty()) {
                 others.forEach(network::exchange);
-                loop.schedule(() -> join(others), JOIN_RETRY_SECONDS, TimeUnit.SECONDS);
+                Background.schedule(loop, () -> join(others), JOIN_RETRY_SECONDS, TimeUnit.SECONDS);
             }
         });
         step(new GossipInput.Tick());

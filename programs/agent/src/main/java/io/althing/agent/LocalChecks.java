@@ -15,6 +15,7 @@ import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
+import io.althing.platform.concurrent.Background;
 import io.althing.protocol.consul.health.HealthRoutes;
 import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.http.JsonFields;
@@ -119,7 +120,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
     @Override
     public void schedule(long delayNanos, Runnable task) {
         try {
-            timers.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+            Background.schedule(timers, task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
             // The agent is stopping.
         }

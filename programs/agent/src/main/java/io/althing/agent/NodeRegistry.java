@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.althing.gossip.message.Agent;
+import io.althing.platform.concurrent.Background;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
@@ -57,7 +58,7 @@ final class NodeRegistry implements GossipLoop.Registry, AutoCloseable {
     private void repeat() {
         long delay = register() ? REPEAT_SECONDS : RETRY_SECONDS;
         try {
-            executor.schedule(this::repeat, delay, TimeUnit.SECONDS);
+            Background.schedule(executor, this::repeat, delay, TimeUnit.SECONDS);
         } catch (RejectedExecutionException _) {
             // The agent is stopping.
         }

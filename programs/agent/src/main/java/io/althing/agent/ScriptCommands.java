@@ -140,6 +140,7 @@ final class ScriptCommands {
         return ids;
     }
 
+    @GuardedBy("this")
     private void save() throws IOException {
         // A temporary file is readable only by its owner. That matters because the arguments can contain passwords.
         Path written = Files.createTempFile(options.dataDirectory(), "script-checks", ".new");

@@ -1,5 +1,6 @@
 package io.althing.agent;
 
+import io.althing.platform.concurrent.Background;
 import io.althing.store.data.Limit;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,11 +27,11 @@ final class TransferDeadline {
     static <T> T within(Duration time, Transfer<T> transfer) throws IOException {
         Thread thread = Thread.currentThread();
         var isLate = new CompletableFuture<Boolean>().completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS);
-        isLate.thenAccept(late -> {
+        Background.logFailure(isLate.thenAccept(late -> {
             if (late) {
                 thread.interrupt();
             }
-        });
+        }));
         try {
             return transfer.run();
         } finally {

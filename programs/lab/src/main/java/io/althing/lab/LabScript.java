@@ -42,7 +42,7 @@ record LabScript(long seed, int voters, List<Move> moves) {
     }
 
     static List<Move> sorted(List<Move> moves) {
-        return moves.stream().sorted(Comparator.comparing(Move::atMillis)).toList();
+        return moves.stream().sorted(Comparator.comparingLong(Move::atMillis)).toList();
     }
 
     static void require(boolean condition, String what) {

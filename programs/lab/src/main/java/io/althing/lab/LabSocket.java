@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The WebSocket connection of a page. Messages arrive on the event loop; a virtual thread executes
 /// them one after the other, and ends with the connection.
+@SuppressWarnings("FutureReturnValueIgnored") // A write or a close fails only if the browser has gone.
 final class LabSocket extends ChannelInboundHandlerAdapter implements LabSession.Connection {
     /// A page has one running request, and perhaps another that replaces it.
     private static final int WAITING_MAX = 8;

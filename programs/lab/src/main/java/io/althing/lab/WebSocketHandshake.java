@@ -13,6 +13,7 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 
 /// Netty's handshake of a WebSocket (RFC 6455), written from the middle of the pipeline. Netty's
 /// own writes from its end, where gRPC's transport holds the data back.
+@SuppressWarnings("FutureReturnValueIgnored") // A write or a close fails only if the browser has gone.
 final class WebSocketHandshake extends WebSocketServerHandshaker13 {
     static final String VERSION = "13";
 

@@ -16,6 +16,7 @@ import io.althing.node.runtime.MemberStartup;
 import io.althing.node.runtime.RunningMember;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolOptions;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.feature.Features;
 import io.althing.platform.permission.DeclaredRoute;
 import io.althing.server.bootstrap.AutoRepair;
@@ -165,7 +166,7 @@ public final class AlthingServer implements AutoCloseable {
         member.awaitLinearizable(outcome -> {
             switch (outcome) {
                 case Outcome.Answered<?> _ -> {
-                    protocols.modulesReady().thenRun(clients::serveProtocols);
+                    Background.logFailure(protocols.modulesReady().thenRun(clients::serveProtocols));
                     LOG.log(System.Logger.Level.INFO, "event=ready note=\"ready to serve client requests\"");
                 }
                 case Outcome.Unavailable<?>(var reason, var _) -> {

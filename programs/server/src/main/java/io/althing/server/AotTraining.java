@@ -90,6 +90,7 @@ final class AotTraining {
         return configs;
     }
 
+    @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     private static List<Integer> freePorts() throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         List<Integer> ports = new ArrayList<>();

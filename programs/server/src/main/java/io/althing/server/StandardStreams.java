@@ -34,6 +34,7 @@ final class StandardStreams {
     }
 
     /// The console, for input; null if there is none.
+    @SuppressWarnings("SystemConsoleNull") // The console is null if the output is redirected.
     private record TerminalInput() implements Terminal.Input {
         private static final Path STANDARD_ERROR = Path.of("/proc/self/fd/2");
 

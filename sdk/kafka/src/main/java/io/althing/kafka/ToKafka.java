@@ -152,6 +152,7 @@ final class ToKafka implements KafkaBridge.Connection {
     /// @param offset the source offset of the last record
     /// @return null on success, or the error with which Kafka permanently rejects one of the
     ///     records
+    @SuppressWarnings("FutureReturnValueIgnored") // A failed send also fails the commit of the transaction.
     private @Nullable Exception send(List<ProducerRecord<byte[], byte[]>> records, long offset) {
         AtomicReference<@Nullable Exception> refusal = new AtomicReference<>();
         CopiedOffsets after = copied.with(Map.of(queue, offset + 1));

@@ -185,8 +185,9 @@ class ArchitectureRulesTest {
                 .that()
                 .resideInAPackage("io.althing." + module + "..")
                 .should()
-                .onlyDependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.althing..")
-                        .or(JavaClass.Predicates.resideInAnyPackage(libraries)))
+                .onlyDependOnClassesThat(
+                        JavaClass.Predicates.resideInAnyPackage("io.althing..", "com.google.errorprone.annotations..")
+                                .or(JavaClass.Predicates.resideInAnyPackage(libraries)))
                 .because(because));
     }
 

@@ -21,6 +21,7 @@ import io.althing.chaos.report.ChaosReport;
 import io.althing.chaos.report.ChaosResult;
 import io.althing.chaos.report.RunTimeline;
 import io.althing.chaos.report.TimeLabels;
+import io.althing.platform.concurrent.Background;
 import io.althing.testkit.process.FileTrees;
 import io.althing.testkit.process.ServerProgram;
 import java.io.IOException;
@@ -132,7 +133,8 @@ public final class Chaos implements AutoCloseable {
                 root));
         try {
             chaosCluster.start();
-            leaderObserver.scheduleWithFixedDelay(this::observeLeader, 0, OBSERVE_MILLIS, TimeUnit.MILLISECONDS);
+            Background.scheduleWithFixedDelay(
+                    leaderObserver, this::observeLeader, 0, OBSERVE_MILLIS, TimeUnit.MILLISECONDS);
             clientLoad.start();
             epochBeganNanos = System.nanoTime();
             LockSupport.parkNanos(WARM_UP.toNanos());
@@ -222,7 +224,7 @@ public final class Chaos implements AutoCloseable {
             epochs++;
         } catch (AssertionError wrong) {
             Path file = root.resolve("history.txt");
-            Files.write(file, (Iterable<String>) clientHistory.lines()::iterator);
+            Files.write(file, clientHistory.lines().toList());
             throw new AssertionError(wrong.getMessage() + "; see all calls in " + file, wrong);
         } finally {
             runTimeline.addPause(fromNanos, System.nanoTime());

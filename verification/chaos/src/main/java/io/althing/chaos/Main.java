@@ -41,6 +41,7 @@ public final class Main {
         }
     }
 
+    @SuppressWarnings("ClosingStandardOutputStreams") // The run prints to System.out, but does not close it.
     private static int run(ChaosOptions chaosOptions, ServerProgram serverProgram, Path root) throws IOException {
         try (Chaos chaos = new Chaos(chaosOptions, root, serverProgram, System.out::println)) {
             // A shutdown hook, so that no process, mount or file remains after a signal.

@@ -16,6 +16,7 @@ final class DelayedLink {
 
     @GuardedBy("lock")
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
+
     @GuardedBy("lock")
     private long delayNanos;
 

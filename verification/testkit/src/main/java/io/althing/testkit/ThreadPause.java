@@ -14,6 +14,7 @@ final class ThreadPause {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition goesOn = lock.newCondition();
+
     @GuardedBy("lock")
     private boolean isOn;
 

@@ -26,7 +26,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 public final class S3Storage implements BackupStorage {
     private static final Duration CONNECT_MAX = Duration.ofSeconds(10);
     private static final Duration ATTEMPT_MAX = Duration.ofSeconds(60);
-    private static final Duration CALL_MAX = Duration.ofSeconds(180);
+    private static final Duration CALL_MAX = Duration.ofMinutes(3);
     private static final int PRECONDITION_FAILED = 412;
     private static final int NOT_IMPLEMENTED = 501;
     private static final int NOT_FOUND = 404;

@@ -8,6 +8,7 @@ import io.althing.raft.membership.MemberId;
 import io.althing.store.StoreView;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.command.Command;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -104,7 +105,7 @@ public final class StateHashCheck {
                 votes.merge(hash, 1, Integer::sum);
             }
         });
-        for (SortedMap.Entry<Long, Integer> each : votes.entrySet()) {
+        for (Map.Entry<Long, Integer> each : votes.entrySet()) {
             if (each.getValue() * 2 > voters.size()) {
                 reports.forEach((member, hash) -> {
                     if (!hash.equals(each.getKey())) {

@@ -44,7 +44,7 @@ public final class MemberStartup {
             directory.bootstrap().initializeStore(store);
             Journal journal = StartupRecovery.openJournal(environment.disk(), directory, options, store);
             opened.addFirst(journal);
-            journal.prepareSegments(environment.background()::execute);
+            journal.prepareSegments(environment.background());
             journal.findings().forEach(finding -> LOG.log(System.Logger.Level.WARNING, finding));
             RunningMember member = new RunningMember(options, environment, directory, store, journal);
             member.begin();

@@ -64,7 +64,10 @@ final class RaftLoop {
     private final Environment environment;
     private final EffectHandler effectHandler;
     private final BatchingQueue<Runnable> batchingQueue;
+
+    @SuppressWarnings("UnnecessaryLambda") // One named instance stands for no action.
     private final Runnable nothing = () -> {};
+
     private final List<RaftEffect.Persist> persists = new ArrayList<>();
     private final List<LogEntry> commits = new ArrayList<>();
     private @Nullable Cancellable timer;

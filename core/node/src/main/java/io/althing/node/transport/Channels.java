@@ -7,7 +7,7 @@ import io.netty.handler.codec.EncoderException;
 import io.netty.util.concurrent.Future;
 import java.lang.System.Logger.Level;
 
-/// Operations on Netty's channels whose result nobody waits for. Netty reports a failed write only
+/// Operations on Netty's channels whose result no caller waits for. Netty reports a failed write only
 /// to the write's future, so without a listener a message that cannot be encoded would vanish.
 public final class Channels {
     private static final System.Logger LOG = System.getLogger(Channels.class.getName());

@@ -38,13 +38,14 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     public void channelActive(ChannelHandlerContext context) {
         if (network.events() == null || !limit.enter()) {
-            context.close();
+            Channels.close(context);
             return;
         }
         isCounted = true;
-        timeout = context.executor().schedule(() -> context.close(), TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        timeout = context.executor().schedule(() -> Channels.close(context), TIMEOUT_SECONDS, TimeUnit.SECONDS);
         context.fireChannelActive();
     }
 
@@ -74,7 +75,7 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
             context.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
             return;
         }
-        context.writeAndFlush(answer, context.voidPromise());
+        Channels.logFailure(context.writeAndFlush(answer, context.voidPromise()));
         MemberId from = new MemberId(handshakeRequest.from());
         PeerTraffic peerTraffic = network.traffic(from);
         context.pipeline().addLast(peerTraffic.counter());
@@ -99,7 +100,7 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
             }
         } else if (magic != ReplacementRequest.MAGIC) {
             in.skipBytes(in.readableBytes());
-            context.close();
+            Channels.close(context);
         } else if (in.readableBytes() >= ReplacementRequest.BYTES) {
             in.skipBytes(Long.BYTES);
             ReplacementRequest request = ReplacementRequest.decode(in);
@@ -111,7 +112,7 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
     /// The text is created on a separate thread, as this one also handles heartbeats.
     private void sendMemberInfo(ChannelHandlerContext context, @Nullable MemberInfoRequest request) {
         if (request == null || request.clusterId() != network.identity().clusterId()) {
-            context.close();
+            Channels.close(context);
             return;
         }
         Thread.ofVirtual()
@@ -122,6 +123,7 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
     }
 
     /// The response is sent from another thread, after the command is applied.
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     private void requestReplacement(ChannelHandlerContext context, ReplacementRequest request) {
         PeerListener events = network.events();
         if (events == null || request.clusterId() != network.identity().clusterId()) {
@@ -130,7 +132,7 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
         }
         if (timeout != null) {
             timeout.cancel(false);
-            timeout = context.executor().schedule(() -> context.close(), REPLACEMENT_SECONDS, TimeUnit.SECONDS);
+            timeout = context.executor().schedule(() -> Channels.close(context), REPLACEMENT_SECONDS, TimeUnit.SECONDS);
         }
         events.replacementRequested(
                 request.lost(),
@@ -219,6 +221,6 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        context.close();
+        Channels.close(context);
     }
 }

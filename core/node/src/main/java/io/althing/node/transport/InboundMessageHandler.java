@@ -32,7 +32,7 @@ final class InboundMessageHandler extends SimpleChannelInboundHandler<ByteBuf> {
         // The rest of a damaged frame fails once more when the connection closes.
         if (context.channel().isOpen()) {
             failed.run();
-            context.close();
+            Channels.close(context);
         }
     }
 }

@@ -189,7 +189,7 @@ public final class NettyPeerNetwork implements PeerNetwork {
             HandshakeRequest request =
                     channel.attr(InboundHandshakeHandler.FROM).get();
             if (request != null && isRefused(known, request)) {
-                channel.close();
+                Channels.close(channel);
             }
         }
         for (Peer peer : known.others(identity.self())) {
@@ -336,7 +336,7 @@ public final class NettyPeerNetwork implements PeerNetwork {
     public void close() {
         isClosed = true;
         connections.keySet().forEach(this::drop);
-        listening.forEach(Channel::close);
+        listening.forEach(Channels::close);
         // Closing the event loop does not close accepted connections: peers would keep sending
         // until this process ends.
         inbound.close().awaitUninterruptibly();

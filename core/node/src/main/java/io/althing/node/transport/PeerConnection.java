@@ -140,7 +140,7 @@ final class PeerConnection {
                 .channel();
         connecting = channel;
         if (isClosed) {
-            channel.close();
+            Channels.close(channel);
         }
     }
 
@@ -232,7 +232,7 @@ final class PeerConnection {
             if (channel != null && hasCapacity) {
                 ByteBuf frame = FrameCodec.encode(message, channel.alloc().ioBuffer());
                 peerTraffic.sentBytes.add(frame.readableBytes());
-                channel.write(frame, channel.voidPromise());
+                Channels.write(channel, frame, channel.voidPromise());
                 isAnyWritten = true;
             } else {
                 countUnsent(message);
@@ -276,7 +276,7 @@ final class PeerConnection {
         isClosed = true;
         Channel channel = connecting;
         if (channel != null) {
-            channel.close();
+            Channels.close(channel);
         }
     }
 
@@ -292,7 +292,7 @@ final class PeerConnection {
             refusals.set(0);
             ByteBuf request = context.alloc().buffer();
             network.handshakeRequest(peer.id(), isBulk).encode(request);
-            context.writeAndFlush(request, context.voidPromise());
+            Channels.logFailure(context.writeAndFlush(request, context.voidPromise()));
         }
 
         @Override
@@ -315,7 +315,7 @@ final class PeerConnection {
             int code = HandshakeResponse.decode(first, next);
             if (code < 0) {
                 // Damaged in transit: tries again.
-                context.close();
+                Channels.close(context);
                 return;
             }
             onResponse(context, code);
@@ -337,7 +337,7 @@ final class PeerConnection {
             if (events != null && !isBulk) {
                 events.refused(peer.id(), HandshakeRefusal.of(code));
             }
-            context.close();
+            Channels.close(context);
         }
 
         @Override
@@ -355,7 +355,7 @@ final class PeerConnection {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            context.close();
+            Channels.close(context);
         }
     }
 }

@@ -101,7 +101,7 @@ public final class PeerQueryClient implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
         } finally {
-            connected.channel().close();
+            Channels.close(connected.channel());
         }
     }
 
@@ -109,7 +109,7 @@ public final class PeerQueryClient implements AutoCloseable {
     /// another thread.
     @Override
     public void close() {
-        loop.shutdownGracefully();
+        Channels.logFailure(loop.shutdownGracefully());
     }
 
     private static final class QueryHandler extends ByteToMessageDecoder {
@@ -125,7 +125,7 @@ public final class PeerQueryClient implements AutoCloseable {
         public void channelActive(ChannelHandlerContext context) {
             ByteBuf out = context.alloc().buffer(ReplacementRequest.BYTES);
             request.accept(out);
-            context.writeAndFlush(out);
+            Channels.logFailure(context.writeAndFlush(out));
         }
 
         @Override
@@ -159,7 +159,7 @@ public final class PeerQueryClient implements AutoCloseable {
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
             answer.completeExceptionally(new IOException(NO_MEMBER + reason, cause));
-            context.close();
+            Channels.close(context);
         }
     }
 }

@@ -6,7 +6,7 @@ import java.util.Comparator;
 /// writes.
 public record MemberAlarm(long memberId, Kind kind) implements Comparable<MemberAlarm> {
     private static final Comparator<MemberAlarm> ORDER =
-            Comparator.comparing(MemberAlarm::kind).thenComparing(MemberAlarm::memberId);
+            Comparator.comparing(MemberAlarm::kind).thenComparingLong(MemberAlarm::memberId);
 
     /// Ordinals are on disk: constants are only ever added at the end.
     public enum Kind {

@@ -27,7 +27,7 @@ public interface StoreWatcher extends AutoCloseable {
     void close();
 
     sealed interface PollResult {
-        /// @param events never empty; ordered by revision, then by operation; a revision is never
+        /// @param keyEvents never empty; ordered by revision, then by operation; a revision is never
         ///     split
         /// @param revision the store's revision at that time; beyond the last event's while
         ///     catching up

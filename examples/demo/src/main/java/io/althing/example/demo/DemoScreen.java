@@ -16,6 +16,8 @@ final class DemoScreen {
     private static final String NO_WRAP = "\u001b[?7l";
 
     private static final String WRAP = "\u001b[?7h";
+
+    @SuppressWarnings("InlineFormatString") // The script is too long to be inline.
     private static final String UP_AND_CLEAR = "\r\u001b[%dA\u001b[J";
 
     private final PrintStream out;

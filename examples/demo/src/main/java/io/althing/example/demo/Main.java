@@ -23,8 +23,11 @@ public final class Main {
     private final PrintStream out = System.out;
 
     private final PrintStream err = System.err;
+
+    @SuppressWarnings("SystemConsoleNull") // The console is null if the output is redirected.
     private final DemoScreen screen =
             new DemoScreen(out, System.console() != null && System.console().isTerminal());
+
     private final Launcher launcher = Launcher.ofProperties();
 
     private Main() {}

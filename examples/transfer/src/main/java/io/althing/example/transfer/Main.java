@@ -66,6 +66,7 @@ public final class Main {
         }
     }
 
+    @SuppressWarnings("ClosingStandardOutputStreams") // The run prints to System.out, but does not close it.
     private static int run(RunOptions options) throws IOException, SQLException {
         Optional<String> missing = DatabaseKind.missing(ExampleRun.DATABASES.toArray(DatabaseKind[]::new));
         if (missing.isPresent()) {

@@ -1,5 +1,6 @@
 package io.althing.cli.diagnostics;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.ClusterCommand;
 import io.althing.cli.command.CommandFailure;
@@ -175,6 +176,7 @@ public final class CheckCommands {
             commonOptions.print(isPassed ? "PASS" : "FAIL: `althing ctl doctor` finds slow parts");
         }
 
+        @FormatMethod
         private void line(boolean isGood, String format, Object... values) {
             commonOptions.print((isGood ? "PASS: " : "FAIL: ") + String.format(Locale.ROOT, format, values));
         }

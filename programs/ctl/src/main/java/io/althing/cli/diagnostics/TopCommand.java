@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalTime;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
@@ -181,7 +182,7 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
         return String.format(
                 Locale.ROOT,
                 "%s  leader %s  revision %d  %.0f writes/s  %.0f reads/s",
-                LocalTime.now().truncatedTo(ChronoUnit.SECONDS),
+                LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS),
                 leader,
                 revision,
                 writes,

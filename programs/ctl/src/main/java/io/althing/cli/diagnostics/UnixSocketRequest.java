@@ -2,6 +2,7 @@ package io.althing.cli.diagnostics;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
@@ -45,6 +46,7 @@ final class UnixSocketRequest extends SimpleChannelInboundHandler<FullHttpRespon
     /// @param endpoint `unix://` or `unixs://`, and the file
     /// @return the body of the response
     /// @throws IOException if there is no successful response in time; the message says why
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing can be done if closing fails.
     static String send(String endpoint, FullHttpRequest request, SSLContext sslContext, Duration timeout)
             throws IOException {
         UnixSocketRequest handler = new UnixSocketRequest(request);
@@ -97,10 +99,11 @@ final class UnixSocketRequest extends SimpleChannelInboundHandler<FullHttpRespon
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        context.writeAndFlush(request);
+        context.writeAndFlush(request).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing can be done if closing fails.
     protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
         if (response.status().equals(HttpResponseStatus.OK)) {
             body.complete(response.content().toString(StandardCharsets.UTF_8));
@@ -116,6 +119,7 @@ final class UnixSocketRequest extends SimpleChannelInboundHandler<FullHttpRespon
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing can be done if closing fails.
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         body.completeExceptionally(cause);
         context.close();

@@ -236,6 +236,7 @@ public final class ClusterSupervisor {
     }
 
     /// Returns why a member serves no read.
+    @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     private static Optional<String> readAt(LocalMember member) {
         try (var _ = new Socket(LocalMember.HOST, member.clientPort())) {
             // To fail here takes the starting members less processor time than to fail in a client.

@@ -98,6 +98,7 @@ final class MemberCommandLine {
 
     /// Binds without listening. Some systems let a socket for one address hide that for all, so
     /// this tries both.
+    @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     static boolean isTaken(int port) throws IOException {
         for (var address : List.of(new InetSocketAddress(LocalMember.HOST, port), new InetSocketAddress(port))) {
             try (SocketChannel probe = SocketChannel.open()) {

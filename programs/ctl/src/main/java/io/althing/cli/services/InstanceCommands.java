@@ -71,6 +71,7 @@ final class InstanceCommands {
         }
     }
 
+    @SuppressWarnings("ExposedPrivateType") // Only picocli uses the supertype.
     static final class SetState extends InstanceCommand {
         private ServiceInstance.State state = ServiceInstance.State.UP;
 
@@ -96,6 +97,7 @@ final class InstanceCommands {
         }
     }
 
+    @SuppressWarnings("ExposedPrivateType") // Only picocli uses the supertype.
     static final class Drain extends InstanceCommand {
         private int waitSeconds = 30;
 
@@ -140,6 +142,7 @@ final class InstanceCommands {
         }
     }
 
+    @SuppressWarnings("ExposedPrivateType") // Only picocli uses the supertype.
     static final class Deregister extends InstanceCommand {
         private final ConfirmOption confirmOption = new ConfirmOption();
 

@@ -71,6 +71,7 @@ final class ManualCommands {
         }
     }
 
+    @SuppressWarnings("ExposedPrivateType") // Only picocli uses the supertype.
     static final class Commit extends Decision {
         Commit(Terminal terminal) {
             super(terminal, true);
@@ -83,6 +84,7 @@ final class ManualCommands {
         }
     }
 
+    @SuppressWarnings("ExposedPrivateType") // Only picocli uses the supertype.
     static final class Rollback extends Decision {
         Rollback(Terminal terminal) {
             super(terminal, false);

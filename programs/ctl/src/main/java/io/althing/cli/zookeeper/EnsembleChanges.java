@@ -18,10 +18,13 @@ final class EnsembleChanges implements Watcher {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
+
     @GuardedBy("lock")
     private SortedSet<String> paths = new TreeSet<>();
+
     @GuardedBy("lock")
     private boolean isConnected;
+
     @GuardedBy("lock")
     private boolean isIncomplete;
 
@@ -57,6 +60,7 @@ final class EnsembleChanges implements Watcher {
         }
     }
 
+    @GuardedBy("lock")
     private void add(String path) {
         if (paths.size() >= PATHS_MAX) {
             isIncomplete = true;

@@ -41,7 +41,10 @@ public enum ModelKind {
         }
     }
 
+    @SuppressWarnings("ImmutableEnumChecker") // The value is never changed.
     private final Function<ModelOptions, StageModel> constructor;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The value is never changed.
     private final List<Option> options;
 
     ModelKind(Function<ModelOptions, StageModel> constructor, Option... options) {

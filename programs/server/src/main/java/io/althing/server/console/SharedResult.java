@@ -17,6 +17,7 @@ final class SharedResult<T> {
 
     @GuardedBy("lock")
     private @Nullable T last;
+
     @GuardedBy("lock")
     private long lastNanos;
 

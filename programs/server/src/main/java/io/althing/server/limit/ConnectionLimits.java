@@ -1,6 +1,7 @@
 package io.althing.server.limit;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
 import io.althing.store.data.Limit;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -109,7 +110,7 @@ public final class ConnectionLimits {
             ChannelHandlerContext calls = channel.pipeline().context(GrpcHttp2ConnectionHandler.class);
             if (calls != null) {
                 // Begins behind gRPC's handler, which would wait for the calls to end.
-                calls.close();
+                Channels.close(calls);
             }
         }
     }

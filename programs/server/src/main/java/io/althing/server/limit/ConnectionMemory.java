@@ -2,6 +2,7 @@ package io.althing.server.limit;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.metrics.LogThrottle;
+import io.althing.platform.concurrent.Background;
 import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +69,7 @@ public final class ConnectionMemory {
 
     void abandon(long bytes, CompletableFuture<?> freed) {
         abandoned.addAndGet(bytes);
-        freed.thenRun(() -> abandoned.addAndGet(-bytes));
+        Background.logFailure(freed.thenRun(() -> abandoned.addAndGet(-bytes)));
     }
 
     /// Closing connections does not free what is abandoned, so only long requests give way to it.

@@ -1,5 +1,7 @@
 package io.althing.server.limit;
 
+import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
 import io.althing.store.data.Limit;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -134,7 +136,7 @@ public final class FlowControl extends ChannelDuplexHandler {
     public void holdBeyondClose(long bytes, CompletableFuture<?> freed) {
         ChannelFutureListener abandon = _ -> memory.abandon(bytes, freed);
         channel.closeFuture().addListener(abandon);
-        freed.thenRun(() -> channel.closeFuture().removeListener(abandon));
+        Background.logFailure(freed.thenRun(() -> channel.closeFuture().removeListener(abandon)));
     }
 
     /// Closes the connection if its long request does not fit beside those of [#holdBeyondClose].
@@ -211,7 +213,7 @@ public final class FlowControl extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        context.write(message, promise);
+        Channels.write(context, message, promise);
         if (!channel.isWritable()) {
             countUnsent();
         }
@@ -298,7 +300,7 @@ public final class FlowControl extends ChannelDuplexHandler {
         channel.eventLoop().execute(() -> {
             ChannelHandlerContext context = channel.pipeline().context(this);
             if (context != null) {
-                context.close();
+                Channels.close(context);
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.althing.server.limit;
 
+import io.althing.node.transport.Channels;
 import io.netty.buffer.ByteBufHolder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -49,9 +50,9 @@ public final class GrpcMemory extends ChannelOutboundHandlerAdapter {
         if (message instanceof ByteBufHolder frame) {
             var written = new Written(promise.unvoid(), (long) frame.content().capacity() + MESSAGE_BYTES);
             unflushed.add(written);
-            context.write(message, written.promise);
+            Channels.write(context, message, written.promise);
         } else {
-            context.write(message, promise);
+            Channels.write(context, message, promise);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.althing.server.limit;
 
+import io.althing.node.transport.Channels;
 import io.althing.store.data.Limit;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -29,7 +30,7 @@ public final class RequestDeadline extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (deadline == null) {
-            deadline = context.executor().schedule(() -> context.close(), SECONDS_MAX, TimeUnit.SECONDS);
+            deadline = context.executor().schedule(() -> Channels.close(context), SECONDS_MAX, TimeUnit.SECONDS);
         }
         context.fireChannelRead(message);
     }

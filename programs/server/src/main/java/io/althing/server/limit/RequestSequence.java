@@ -1,5 +1,7 @@
 package io.althing.server.limit;
 
+import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
@@ -90,7 +92,7 @@ public final class RequestSequence extends ChannelDuplexHandler {
             flow.hold(-currentBytes);
             scheduleNext(context);
         }
-        context.write(message, promise);
+        Channels.write(context, message, promise);
     }
 
     @Override
@@ -105,7 +107,7 @@ public final class RequestSequence extends ChannelDuplexHandler {
     private void scheduleNext(ChannelHandlerContext context) {
         if (!isNextScheduled) {
             isNextScheduled = true;
-            context.executor().schedule(() -> continueWithNext(context), 0, TimeUnit.NANOSECONDS);
+            Background.schedule(context.executor(), () -> continueWithNext(context), 0, TimeUnit.NANOSECONDS);
         }
     }
 

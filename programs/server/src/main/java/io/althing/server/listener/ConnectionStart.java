@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.usage.ClientMeter;
@@ -68,7 +69,7 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
         if (remote == null) {
             return;
         }
-        timeout = context.executor().schedule(() -> context.close(), SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
+        timeout = context.executor().schedule(() -> Channels.close(context), SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
         ChannelPipeline pipeline = context.pipeline();
         handlers.apply(new ClientConnection(remote.getAddress().getHostAddress(), certificateUser, meter))
                 .forEach(pipeline::addLast);
@@ -91,7 +92,7 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        context.close();
+        Channels.close(context);
     }
 
     /// Closes the connection at an exception that the protocol's handler does not catch.
@@ -101,7 +102,7 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             LOG.log(System.Logger.Level.DEBUG, "event=connection_failed client=" + context.channel(), cause);
-            context.close();
+            Channels.close(context);
         }
     }
 }

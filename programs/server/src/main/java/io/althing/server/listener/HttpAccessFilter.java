@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.node.transport.Channels;
 import io.althing.platform.endpoint.BrowserRules;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -62,7 +63,7 @@ final class HttpAccessFilter extends ChannelDuplexHandler {
         ReferenceCountUtil.release(request);
         ChannelPromise sent = context.newPromise();
         if (!isKept) {
-            sent.addListener(done -> context.close());
+            sent.addListener(done -> Channels.close(context));
         }
         write(context, response, sent);
         context.flush();
@@ -77,6 +78,6 @@ final class HttpAccessFilter extends ChannelDuplexHandler {
                     .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, content-type, authorization")
                     .add(HttpHeaderNames.VARY, HttpHeaderNames.ORIGIN);
         }
-        context.write(message, promise);
+        Channels.write(context, message, promise);
     }
 }

@@ -2,6 +2,7 @@ package io.althing.server.listener;
 
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.RoutePattern;
@@ -104,13 +105,13 @@ final class HttpPages {
     }
 
     private void metrics(Request request, Consumer<Page> reply) {
-        metricsAccess
+        Background.logFailure(metricsAccess
                 .showsAll(request.headers, request.client)
                 .thenApply(showsAll -> showsAll ? metrics.text() : MetricsAccess.publicPart(metrics.text()))
                 .whenComplete((text, failure) -> reply.accept(
                         failure == null
                                 ? new Page(HttpResponseStatus.OK, "text/plain; version=0.0.4; charset=utf-8", text)
-                                : metricsFailure(failure)));
+                                : metricsFailure(failure))));
     }
 
     private static Page metricsFailure(Throwable failure) {

@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.node.transport.Channels;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.server.limit.FlowControl;
@@ -68,7 +69,8 @@ final class LongBodyCollector extends ChannelInboundHandlerAdapter {
     public void channelReadComplete(ChannelHandlerContext context) {
         if (head != null && HttpUtil.is100ContinueExpected(head)) {
             head.headers().remove(HttpHeaderNames.EXPECT);
-            context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
+            Channels.logFailure(context.writeAndFlush(
+                    new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE)));
         }
         context.fireChannelReadComplete();
     }

@@ -1,6 +1,7 @@
 package io.althing.server.listener;
 
 import io.althing.node.environment.Peer;
+import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
 import io.althing.server.limit.ConnectionLimits;
 import io.althing.server.tls.ClientTls;
@@ -41,7 +42,7 @@ final class MetricsListener implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel accepted) {
                         if (!connectionLimits.admit(accepted)) {
-                            accepted.close();
+                            Channels.close(accepted);
                             return;
                         }
                         if (tls != null) {

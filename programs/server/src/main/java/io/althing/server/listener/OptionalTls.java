@@ -1,5 +1,7 @@
 package io.althing.server.listener;
 
+import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.tls.ClientTls;
 import io.althing.server.tls.TlsOptions;
@@ -34,7 +36,7 @@ final class OptionalTls implements AutoCloseable {
     /// their handshakes.
     synchronized void prepare() {
         if (!isClosed) {
-            open();
+            Background.logFailure(open());
         }
     }
 
@@ -81,7 +83,7 @@ final class OptionalTls implements AutoCloseable {
             if (isOpening) {
                 // A client that waits for the server's answer has sent less.
                 if (in.readableBytes() > HELLO_BYTES_MAX) {
-                    context.close();
+                    Channels.close(context);
                 }
                 return;
             }
@@ -90,17 +92,17 @@ final class OptionalTls implements AutoCloseable {
                 return;
             }
             isOpening = true;
-            open().whenCompleteAsync(
+            Background.logFailure(open().whenCompleteAsync(
                             (tls, failure) -> {
                                 if (failure != null) {
-                                    context.close();
+                                    Channels.close(context);
                                 } else if (!context.isRemoved()) {
                                     context.pipeline().addAfter(context.name(), null, tls.handshakeHandler());
                                     // Passes on what was received.
                                     context.pipeline().remove(this);
                                 }
                             },
-                            context.executor());
+                            context.executor()));
         }
     }
 

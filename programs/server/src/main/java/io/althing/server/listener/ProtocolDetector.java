@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.node.transport.Channels;
 import io.althing.platform.authentication.AuthenticationInterceptor;
 import io.althing.platform.expansion.CountedRequests;
 import io.althing.server.limit.ConnectionLimits;
@@ -38,9 +39,11 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
     @Limit(of = "body of an HTTP request on the client port", unit = Limit.Unit.BYTES, beyond = "status 413")
     private static final int BODY_BYTES_MAX = 4 << 20;
 
+    @SuppressWarnings("StringConcatToTextBlock") // HTTP needs explicit line endings.
     private static final byte[] NO_TLS = ("HTTP/1.0 400 Bad Request\r\nConnection: close\r\n\r\n"
                     + "This port does not use TLS: connect with http.\n")
             .getBytes(StandardCharsets.US_ASCII);
+
     private static final byte TLS_HANDSHAKE = 22;
 
     private final InternalProtocolNegotiator.ProtocolNegotiator grpc;
@@ -108,10 +111,10 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
             if (!connectionLimits.admit(context.channel())) {
-                context.close();
+                Channels.close(context);
                 return;
             }
-            timeout = context.executor().schedule(() -> context.close(), SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
+            timeout = context.executor().schedule(() -> Channels.close(context), SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
             if (tls != null) {
                 context.pipeline().addBefore(context.name(), null, tls.handshakeHandler());
             } else if (optionalTls != null) {
@@ -183,7 +186,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
                 // Not encrypted, so that clients report that this port has no TLS.
                 context.writeAndFlush(Unpooled.wrappedBuffer(NO_TLS)).addListener(ChannelFutureListener.CLOSE);
             } else {
-                context.close();
+                Channels.close(context);
             }
         }
 
@@ -204,7 +207,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            context.close();
+            Channels.close(context);
         }
     }
 }

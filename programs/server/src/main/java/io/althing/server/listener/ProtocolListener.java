@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
 import io.althing.platform.Protocol;
 import io.althing.platform.endpoint.ClientConnection;
@@ -172,7 +173,7 @@ final class ProtocolListener {
                             @Override
                             protected void initChannel(Channel channel) {
                                 if (!connectionLimits.admit(channel)) {
-                                    channel.close();
+                                    Channels.close(channel);
                                     return;
                                 }
                                 accepted.add(channel);

@@ -1,5 +1,7 @@
 package io.althing.server.listener;
 
+import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -39,7 +41,7 @@ final class RequestAggregator extends HttpObjectAggregator {
         }
         HttpUtil.setContentLength(refusal, refusal.content().readableBytes());
         HttpUtil.setKeepAlive(refusal, false);
-        context.writeAndFlush(refusal);
-        context.executor().schedule(() -> context.close(), CLOSE_AFTER_SECONDS, TimeUnit.SECONDS);
+        Channels.logFailure(context.writeAndFlush(refusal));
+        Background.schedule(context.executor(), () -> Channels.close(context), CLOSE_AFTER_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpStream;
@@ -61,7 +62,7 @@ final class RouteExchange implements HttpExchange, PendingResponse {
             if (pauseNanos == 0) {
                 context.executor().execute(() -> write(response));
             } else {
-                context.executor().schedule(() -> write(response), pauseNanos, TimeUnit.NANOSECONDS);
+                Background.schedule(context.executor(), () -> write(response), pauseNanos, TimeUnit.NANOSECONDS);
             }
         } catch (RejectedExecutionException _) {
             // The event loop has ended, and the connection with it.
@@ -73,7 +74,7 @@ final class RouteExchange implements HttpExchange, PendingResponse {
     public HttpStream stream(HttpResponse head, boolean mayUpgrade) {
         hasResponse.set(true);
         var stream = new StreamedResponse(context, client.meter(), request, head, mayUpgrade);
-        stream.closed().thenRun(() -> isOver = true);
+        Background.logFailure(stream.closed().thenRun(() -> isOver = true));
         return stream;
     }
 

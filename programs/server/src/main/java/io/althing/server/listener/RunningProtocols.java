@@ -6,6 +6,7 @@ import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolOptions;
 import io.althing.platform.activity.ActivitySource;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.GrpcEndpoint;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpRouter;
@@ -61,7 +62,7 @@ public final class RunningProtocols implements AutoCloseable {
                 context.member(),
                 all.stream().collect(Collectors.toMap(RunningProtocol::name, RunningProtocol::protocol)),
                 InstantSource.system());
-        context.timers().scheduleAtFixedRate(traffic::sample, 0, 1, TimeUnit.SECONDS);
+        Background.scheduleAtFixedRate(context.timers(), traffic::sample, 0, 1, TimeUnit.SECONDS);
     }
 
     /// Starts protocols, one after the other; the built-in ones first.

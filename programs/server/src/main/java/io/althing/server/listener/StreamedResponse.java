@@ -1,5 +1,7 @@
 package io.althing.server.listener;
 
+import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpStream;
 import io.althing.platform.usage.ClientMeter;
 import io.netty.buffer.Unpooled;
@@ -72,7 +74,7 @@ final class StreamedResponse implements HttpStream {
             } else {
                 HttpUtil.setTransferEncodingChunked(head, hasChunks);
                 HttpUtil.setKeepAlive(head, isKept);
-                context.writeAndFlush(head);
+                Channels.logFailure(context.writeAndFlush(head));
             }
         });
     }
@@ -92,7 +94,7 @@ final class StreamedResponse implements HttpStream {
         pipeline.addBefore(codec, null, new WebSocket13FrameEncoder(false));
         pipeline.addAfter(codec, null, new WebSocket13FrameDecoder(true, false, FRAME_BYTES_MAX));
         pipeline.addAfter(context.name(), null, new ControlFrames());
-        context.writeAndFlush(head);
+        Channels.logFailure(context.writeAndFlush(head));
         pipeline.remove(codec);
     }
 
@@ -144,7 +146,7 @@ final class StreamedResponse implements HttpStream {
         if (pauseNanos == 0 || closed.isDone()) {
             sent.complete(null);
         } else {
-            context.executor().schedule(() -> completeAfterPause(sent), pauseNanos, TimeUnit.NANOSECONDS);
+            Background.schedule(context.executor(), () -> completeAfterPause(sent), pauseNanos, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -166,7 +168,7 @@ final class StreamedResponse implements HttpStream {
 
     @Override
     public void abort() {
-        onEventLoop(context::close);
+        onEventLoop(() -> Channels.close(context));
     }
 
     @Override
@@ -191,7 +193,8 @@ final class StreamedResponse implements HttpStream {
             if (frame instanceof CloseWebSocketFrame) {
                 end();
             } else if (frame instanceof PingWebSocketFrame && own.channel().isWritable()) {
-                own.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+                Channels.logFailure(
+                        own.writeAndFlush(new PongWebSocketFrame(frame.content().retain())));
             }
         }
     }

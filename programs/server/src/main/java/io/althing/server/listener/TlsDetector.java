@@ -1,5 +1,6 @@
 package io.althing.server.listener;
 
+import io.althing.node.transport.Channels;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,7 +30,7 @@ final class TlsDetector extends ByteToMessageDecoder {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         timeout = context.executor()
-                .schedule(() -> context.close(), ConnectionStart.SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
+                .schedule(() -> Channels.close(context), ConnectionStart.SILENCE_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     @Override

@@ -31,6 +31,7 @@ public final class Tracing extends ServerStreamTracer.Factory implements AutoClo
 
     private static final TextMapGetter<Metadata> HEADERS = new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // The interface still requires this method.
         public Iterable<String> keys(Metadata headers) {
             return headers.keys();
         }

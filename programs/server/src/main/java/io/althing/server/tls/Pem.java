@@ -161,6 +161,7 @@ public final class Pem {
     }
 
     /// Finds the algorithm by trying: the file does not name it.
+    @SuppressWarnings("RedundantControlFlow") // The continue shows that the case is skipped on purpose.
     private static <K> @Nullable K key(KeyFactoryCall<K> keyFactoryCall) {
         for (String algorithm : ALGORITHMS) {
             try {

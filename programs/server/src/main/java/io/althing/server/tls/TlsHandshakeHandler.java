@@ -1,5 +1,6 @@
 package io.althing.server.tls;
 
+import io.althing.node.transport.Channels;
 import io.althing.node.transport.NettyChannels;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -21,6 +22,8 @@ import java.util.concurrent.RejectedExecutionException;
 final class TlsHandshakeHandler extends AbstractSniHandler<TlsContexts> {
     private static final int HELLO_BYTES_MAX = 64 << 10;
     private static final byte HANDSHAKE = 22;
+
+    @SuppressWarnings("StringConcatToTextBlock") // HTTP needs explicit line endings.
     private static final byte[] PLAIN = ("HTTP/1.0 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\n"
                     + "Connection: close\r\n\r\nThis port uses TLS: connect with https.\n")
             .getBytes(StandardCharsets.US_ASCII);
@@ -47,7 +50,7 @@ final class TlsHandshakeHandler extends AbstractSniHandler<TlsContexts> {
         if (isText && resources.connectionKind() == ConnectionKind.CLIENT) {
             context.writeAndFlush(Unpooled.wrappedBuffer(PLAIN)).addListener(ChannelFutureListener.CLOSE);
         } else {
-            context.close();
+            Channels.close(context);
         }
     }
 
@@ -72,7 +75,7 @@ final class TlsHandshakeHandler extends AbstractSniHandler<TlsContexts> {
         }
         if (!found.isSuccess()) {
             resources.failures().log(remote, found.cause());
-            context.close();
+            Channels.close(context);
             return;
         }
         SslHandler tls =

@@ -1,5 +1,6 @@
 package io.althing.server.traffic;
 
+import io.althing.node.transport.Channels;
 import io.althing.platform.gateway.WebGateway;
 import io.grpc.Status;
 import io.netty.channel.ChannelHandlerContext;
@@ -35,7 +36,7 @@ public final class HttpErrorCounter extends ChannelOutboundHandlerAdapter {
                 && protocol.get() instanceof ProtocolCounts counts) {
             counts.countError();
         }
-        context.write(message, promise);
+        Channels.write(context, message, promise);
     }
 
     /// gRPC-Web responds with 200, and the body of a failed call is only its trailers.

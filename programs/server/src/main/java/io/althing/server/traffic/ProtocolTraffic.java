@@ -172,7 +172,7 @@ public final class ProtocolTraffic implements MetricsSource {
     private static Stream<Client> largest(String protocol, Map<?, Client> groups) {
         return groups.values().stream()
                 .filter(each -> each.protocol().equals(protocol))
-                .sorted(Comparator.comparingInt(Client::connections).reversed().thenComparing(Client::sinceMillis))
+                .sorted(Comparator.comparingInt(Client::connections).reversed().thenComparingLong(Client::sinceMillis))
                 .limit(CLIENTS_MAX);
     }
 

@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 final class RecentCounts {
     @GuardedBy("this")
     private final long[] seconds = new long[TrafficReport.RECENT_SECONDS];
+
     @GuardedBy("this")
     private long total;
 

@@ -76,7 +76,7 @@ final class StackValidation {
         errors.all().stream()
                 .sorted(Comparator.<Diagnostic, String>comparing(
                                 each -> each.at().file())
-                        .thenComparing(each -> each.at().line()))
+                        .thenComparingInt(each -> each.at().line()))
                 .forEach(each -> problems.add(each.toString()));
         problems.throwIfAny();
     }

@@ -58,6 +58,7 @@ public final class AlthingProvider implements Provider {
     // Both are guarded by this object.
     @GuardedBy("this")
     private ProviderSettings settings = new ProviderSettings(Value.object(Map.of()));
+
     @GuardedBy("this")
     private @Nullable Althing own;
 

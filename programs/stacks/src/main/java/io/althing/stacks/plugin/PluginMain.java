@@ -1,6 +1,7 @@
 package io.althing.stacks.plugin;
 
 import com.google.protobuf.ByteString;
+import io.althing.client.concurrent.Background;
 import io.althing.stacks.provider.PluginProcess;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
@@ -60,7 +61,9 @@ public final class PluginMain {
         directory.toFile().deleteOnExit();
         socket.toFile().deleteOnExit();
         var end = new CompletableFuture<Boolean>();
-        ProcessHandle.current().parent().ifPresent(host -> host.onExit().thenRun(() -> end.complete(true)));
+        ProcessHandle.current()
+                .parent()
+                .ifPresent(host -> Background.logFailure(host.onExit().thenRun(() -> end.complete(true))));
         Server server = serve(socket, credentials, () -> end.complete(true));
         System.out.println("1|6|unix|" + socket + "|grpc|" + announced);
         end.join();

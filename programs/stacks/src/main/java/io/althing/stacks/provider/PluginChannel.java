@@ -116,6 +116,7 @@ final class PluginChannel implements AutoCloseable {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // Nothing can be done if closing fails.
     public void close() {
         try {
             // The request is empty, like that of StopProvider.

@@ -2,6 +2,7 @@ package io.althing.stacks.provider;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.althing.client.concurrent.Background;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -113,7 +114,7 @@ public final class PluginProcess implements AutoCloseable {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         // Once the provider is gone, its number may belong to another process.
-        process.onExit().thenRun(watchdog::destroyForcibly);
+        Background.logFailure(process.onExit().thenRun(watchdog::destroyForcibly));
         String line = firstLine
                 .copy()
                 .completeOnTimeout("\n", limit.toMillis(), TimeUnit.MILLISECONDS)

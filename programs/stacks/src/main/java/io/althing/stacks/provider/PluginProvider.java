@@ -289,7 +289,7 @@ public final class PluginProvider implements Provider {
                     .filter(part -> !part.isEmpty())
                     .collect(Collectors.joining(": "));
             for (String secret : secrets.stream()
-                    .sorted(Comparator.comparing(String::length).reversed())
+                    .sorted(Comparator.comparingInt(String::length).reversed())
                     .toList()) {
                 text = text.replace(secret, "(sensitive value)");
             }

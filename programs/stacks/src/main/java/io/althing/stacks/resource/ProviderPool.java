@@ -34,12 +34,16 @@ public final class ProviderPool implements AutoCloseable {
     // The monitor guards all fields below.
     @GuardedBy("this")
     private final Map<String, Provider> first = new HashMap<>();
+
     @GuardedBy("this")
     private final Map<Configured, Provider> configured = new HashMap<>();
+
     @GuardedBy("this")
     private final Map<Configured, String> refused = new HashMap<>();
+
     @GuardedBy("this")
     private final Set<String> used = new HashSet<>();
+
     @GuardedBy("this")
     private final List<Provider> started = new ArrayList<>();
 
@@ -52,6 +56,7 @@ public final class ProviderPool implements AutoCloseable {
         return first.computeIfAbsent(address.normalized().source(), _ -> start(address));
     }
 
+    @GuardedBy("this")
     private Provider start(ProviderAddress address) {
         Provider provider = address.source().equals(ProviderAddress.BUILT_IN)
                 ? new TerraformData()

@@ -97,7 +97,7 @@ final class SensitiveMarks {
     static String scrub(String message, List<Value> values) {
         List<String> secrets = new ArrayList<>();
         values.forEach(value -> secrets(value, false, secrets));
-        secrets.sort(Comparator.comparing(String::length).reversed());
+        secrets.sort(Comparator.comparingInt(String::length).reversed());
         String text = message;
         for (String secret : secrets) {
             text = secret.length() < SECRET_CHARS_MIN ? text : text.replace(secret, "(sensitive value)");

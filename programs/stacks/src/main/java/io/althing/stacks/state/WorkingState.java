@@ -17,9 +17,12 @@ public final class WorkingState {
     // The monitor guards all fields below.
     @GuardedBy("this")
     private final SortedMap<ObjectAddress, StateObject> objects;
+
     private final SortedSet<ResourceAddress> unknownCreations;
+
     @GuardedBy("this")
     private StateFile written;
+
     @GuardedBy("this")
     private boolean hasJournal;
 

@@ -1,5 +1,6 @@
 package io.althing.protocol.dns;
 
+import io.althing.node.transport.Channels;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -26,8 +27,10 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
                 ? remote.getAddress()
                 : InetAddress.getLoopbackAddress();
         // A stream of zeros is an empty message for each two bytes, which would fill the queue of all clients.
-        if (query.readableBytes() < Header.LENGTH || !queries.receive(query, source, false, context::writeAndFlush)) {
-            context.close();
+        if (query.readableBytes() < Header.LENGTH
+                || !queries.receive(
+                        query, source, false, response -> Channels.logFailure(context.writeAndFlush(response)))) {
+            Channels.close(context);
         }
     }
 }

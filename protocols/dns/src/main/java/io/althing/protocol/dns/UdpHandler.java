@@ -1,5 +1,6 @@
 package io.althing.protocol.dns;
 
+import io.althing.node.transport.Channels;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
@@ -22,7 +23,7 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
                     datagram.content(),
                     sender.getAddress(),
                     true,
-                    response -> context.writeAndFlush(new DatagramPacket(response, sender)));
+                    response -> Channels.logFailure(context.writeAndFlush(new DatagramPacket(response, sender))));
         }
     }
 

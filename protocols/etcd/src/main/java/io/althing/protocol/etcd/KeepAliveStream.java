@@ -28,6 +28,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final Caller caller;
     private final EtcdResponses responses;
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> out;
+
     @GuardedBy("this")
     private int inProgress;
 
@@ -37,6 +38,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     @GuardedBy("this")
     private boolean isHalfClosed;
+
     @GuardedBy("this")
     private boolean isOver;
 
@@ -107,6 +109,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         }
     }
 
+    @GuardedBy("this")
     private void completeIfDone() {
         if (isHalfClosed && inProgress == 0 && !isOver) {
             isOver = true;

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.grpc.UnaryResponses;
@@ -231,8 +232,11 @@ final class KvService extends KVGrpc.KVImplBase {
             if (member.store().isCompactionDone()) {
                 UnaryResponses.complete(call, response);
             } else if (!call.isCancelled()) {
-                timers.schedule(
-                        () -> respondAfterRemoval(call, response), COMPACTION_POLL_MILLIS, TimeUnit.MILLISECONDS);
+                Background.schedule(
+                        timers,
+                        () -> respondAfterRemoval(call, response),
+                        COMPACTION_POLL_MILLIS,
+                        TimeUnit.MILLISECONDS);
             }
         } catch (EngineClosedException | RejectedExecutionException _) {
             call.onError(RequestErrors.of(Outcome.Reason.STOPPED));

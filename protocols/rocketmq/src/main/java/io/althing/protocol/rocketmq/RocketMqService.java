@@ -37,6 +37,7 @@ import apache.rocketmq.v2.TelemetryCommand;
 import apache.rocketmq.v2.UpdateOffsetRequest;
 import apache.rocketmq.v2.UpdateOffsetResponse;
 import com.google.protobuf.Message;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.usage.UsageInterceptor;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.client.ClientSessions;
@@ -106,11 +107,11 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);
         }
-        result.exceptionally(failure -> withStatus(empty, failures.statusOf(failure)))
+        Background.logFailure(result.exceptionally(failure -> withStatus(empty, failures.statusOf(failure)))
                 .thenAccept(each -> {
                     call.onNext(each);
                     call.onCompleted();
-                });
+                }));
     }
 
     /// All responses have this field.

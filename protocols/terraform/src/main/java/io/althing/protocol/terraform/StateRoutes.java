@@ -12,6 +12,7 @@ import io.althing.node.Member;
 import io.althing.platform.Protocol;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.HttpStream;
@@ -95,7 +96,7 @@ final class StateRoutes implements Protocol {
                     member.status().memberId(),
                     exchange.client().address());
             boolean isHead = exchange.request().method().equals(HttpMethod.HEAD);
-            handler.apply(new Call(exchange, caller.withOrigin(origin), name, isHead))
+            Background.logFailure(handler.apply(new Call(exchange, caller.withOrigin(origin), name, isHead))
                     .whenComplete((_, failure) -> {
                         if (failure != null) {
                             ErrorKind code = RequestErrors.of(failure).kind();
@@ -103,7 +104,7 @@ final class StateRoutes implements Protocol {
                                     code == ErrorKind.FAILED_PRECONDITION ? CONFLICT : code.httpStatus(),
                                     text(failure) + "\n");
                         }
-                    });
+                    }));
         });
     }
 
@@ -141,11 +142,11 @@ final class StateRoutes implements Protocol {
                 ? sent.thenRun(stream::end)
                 : sent.thenCompose(_ -> store.chunk(call.caller, call.name, content, index + 1))
                         .thenAccept(following -> send(call, content, stream, index + 1, following));
-        next.whenComplete((_, failure) -> {
+        Background.logFailure(next.whenComplete((_, failure) -> {
             if (failure != null) {
                 stream.abort();
             }
-        });
+        }));
     }
 
     private CompletableFuture<?> write(Call call) {

@@ -13,17 +13,11 @@ public record Permission(Kind kind, Keys keys) {
     }
 
     static Permission of(io.etcd.jetcd.api.Permission wire) {
-        Kind kind;
-        switch (wire.getPermType()) {
-            case READ:
-                kind = Kind.READ;
-                break;
-            case WRITE:
-                kind = Kind.WRITE;
-                break;
-            default:
-                kind = Kind.READWRITE;
-        }
+        Kind kind = switch (wire.getPermType()) {
+            case READ -> Kind.READ;
+            case WRITE -> Kind.WRITE;
+            default -> Kind.READWRITE;
+        };
         // etcd's tools can grant a permission for the empty key. No key is empty, so it means the same as
         // from the first key on.
         Bytes key = wire.getKey().isEmpty() ? Keys.all().from() : Bytes.of(wire.getKey());

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/// Logs the failures of futures whose result nobody waits for. A future stores the exception of its
+/// Logs the failures of futures whose result no caller waits for. A future stores the exception of its
 /// callback, so without this class a bug in a callback would leave no trace.
 public final class Background {
     private static final System.Logger LOG = System.getLogger(Background.class.getName());

@@ -1,4 +1,4 @@
-/// Reports the failures of work whose result nobody waits for. Internal: applications do not use it.
+/// Reports the failures of work whose result no caller waits for. Internal: applications do not use it.
 @NullMarked
 package io.althing.client.concurrent;
 

@@ -48,10 +48,13 @@ final class ConfigReports {
 
     @GuardedBy("lock")
     private final Set<ConfigName> due = new LinkedHashSet<>();
+
     @GuardedBy("lock")
     private @Nullable Lease lease;
+
     @GuardedBy("lock")
     private boolean isBusy;
+
     @GuardedBy("lock")
     private boolean isClosed;
 

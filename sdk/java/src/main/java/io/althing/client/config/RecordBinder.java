@@ -70,8 +70,8 @@ final class RecordBinder {
     }
 
     private Object value(Type type, String name, @Nullable Object other) throws ReflectiveOperationException {
-        if (type instanceof ParameterizedType) {
-            return generic((ParameterizedType) type, name, other);
+        if (type instanceof ParameterizedType parameterized) {
+            return generic(parameterized, name, other);
         }
         Class<?> plain = (Class<?>) type;
         if (plain.isRecord()) {

@@ -3,6 +3,7 @@ package io.althing.client.coordination;
 import io.althing.api.v1.AcquireRequest;
 import io.althing.api.v1.Claimant;
 import io.althing.api.v1.LocksGrpc;
+import io.althing.client.concurrent.Background;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.RefusedException;
 import io.althing.client.error.SessionLostException;
@@ -94,7 +95,7 @@ public final class Acquisition {
         if (result.completeExceptionally(new CancellationException("the claim was withdrawn"))) {
             current.claimCancellation.begin();
         } else {
-            result.thenAccept(granted -> granted.ifPresent(Grant::release));
+            Background.logFailure(result.thenAccept(granted -> granted.ifPresent(Grant::release)));
         }
     }
 
@@ -147,7 +148,7 @@ public final class Acquisition {
         }
 
         private boolean isCancelled(AlthingException failure) {
-            return failure instanceof RefusedException && CANCELLED.equals(((RefusedException) failure).reason());
+            return failure instanceof RefusedException refused && CANCELLED.equals(refused.reason());
         }
 
         /// Whether the outcome at the cluster is unknown.

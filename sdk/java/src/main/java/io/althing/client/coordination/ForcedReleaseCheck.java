@@ -34,6 +34,7 @@ final class ForcedReleaseCheck {
 
     @GuardedBy("lock")
     private boolean isDue;
+
     @GuardedBy("lock")
     private boolean isUnderWay;
 

@@ -9,6 +9,7 @@ import io.althing.api.v1.ReleaseRequest;
 import io.althing.api.v1.Resource;
 import io.althing.api.v1.ResourceKind;
 import io.althing.api.v1.SessionClaim;
+import io.althing.client.concurrent.Background;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.NotHeldException;
 import io.althing.client.error.SessionLostException;
@@ -170,7 +171,8 @@ public final class Grant implements AutoCloseable {
     /// Calls a listener with the reason when the grant is lost, or at once if it is already. The
     /// listener may block. A forced release is reported within a third of the session's TTL.
     public Grant whenLost(Consumer<? super Loss> listener) {
-        loss.thenAcceptAsync(listener, rpc.callbacks());
+        Background.logFailure(
+                loss.thenAcceptAsync(reason -> Background.runListener(() -> listener.accept(reason)), rpc.callbacks()));
         return this;
     }
 

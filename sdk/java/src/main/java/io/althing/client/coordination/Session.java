@@ -92,6 +92,7 @@ public final class Session implements AutoCloseable {
     }
 
     /// Marks the session and all its grants as lost, and notifies the listeners.
+    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // The collection is concurrent.
     void lose() {
         lease.abandon();
         if (isOver.compareAndSet(false, true)) {

@@ -58,12 +58,16 @@ public final class Registration implements AutoCloseable {
 
     @GuardedBy("lock")
     private ServiceInstance.State state;
+
     @GuardedBy("lock")
     private @Nullable ReportHealthRequest report;
+
     @GuardedBy("lock")
     private @Nullable Lease lease;
+
     @GuardedBy("lock")
     private @Nullable InstanceId id;
+
     @GuardedBy("lock")
     private boolean isClosed;
 

@@ -1,5 +1,6 @@
 package io.althing.client.id;
 
+import io.althing.client.concurrent.Background;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.CallInterruptedException;
 import io.althing.client.error.UnavailableException;
@@ -92,13 +93,13 @@ public final class SegmentIds {
             }
             CompletableFuture<SegmentSource.Segment> own = new CompletableFuture<>();
             if (next.compareAndSet(under, own)) {
-                source.take(nextStep()).whenComplete((segment, failure) -> {
+                Background.logFailure(source.take(nextStep()).whenComplete((segment, failure) -> {
                     if (failure == null) {
                         own.complete(segment);
                     } else {
                         own.completeExceptionally(failure);
                     }
-                });
+                }));
                 return own;
             }
             return fetch();
@@ -114,7 +115,7 @@ public final class SegmentIds {
             long id = buffer.cursor.getAndIncrement();
             if (id < buffer.end) {
                 if (id == buffer.fetchAt) {
-                    buffer.fetch();
+                    Background.logFailure(buffer.fetch());
                 }
                 return id;
             }

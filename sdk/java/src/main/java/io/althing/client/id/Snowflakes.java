@@ -109,17 +109,16 @@ public final class Snowflakes {
     private boolean mayBeAhead(long time, long now, long lastTime) {
         long aheadMillis = (time - now) * layout.unit().toMillis();
         boolean isBehind = now < lastTime;
-        if (rollback instanceof Rollback.Borrow) {
-            if (aheadMillis <= ((Rollback.Borrow) rollback).atMost().toMillis()) {
+        if (rollback instanceof Rollback.Borrow borrow) {
+            if (aheadMillis <= borrow.atMost().toMillis()) {
                 return true;
             }
-            if (isBehind
-                    && aheadMillis > 2 * ((Rollback.Borrow) rollback).atMost().toMillis()) {
+            if (isBehind && aheadMillis > 2 * borrow.atMost().toMillis()) {
                 throw behind(aheadMillis);
             }
         } else if (isBehind) {
-            boolean isWaitedFor = rollback instanceof Rollback.Wait
-                    && aheadMillis <= ((Rollback.Wait) rollback).atMost().toMillis();
+            boolean isWaitedFor = rollback instanceof Rollback.Wait wait
+                    && aheadMillis <= wait.atMost().toMillis();
             if (!isWaitedFor) {
                 throw behind(aheadMillis);
             }

@@ -90,7 +90,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof Bytes && ((Bytes) other).bytes.equals(bytes);
+        return other instanceof Bytes that && that.bytes.equals(bytes);
     }
 
     @Override

@@ -64,17 +64,17 @@ public record Transaction(List<Condition> conditions, List<Operation> then, List
     }
 
     private static boolean isRead(Operation operation) {
-        return operation instanceof Get || (operation instanceof Transaction && ((Transaction) operation).isReadOnly());
+        return operation instanceof Get || (operation instanceof Transaction nested && nested.isReadOnly());
     }
 
     private static RequestOp wrapped(Operation operation) {
         RequestOp.Builder wire = RequestOp.newBuilder();
-        if (operation instanceof Get) {
-            wire.setRequestRange(((Get) operation).toWire());
-        } else if (operation instanceof Put) {
-            wire.setRequestPut(((Put) operation).toWire());
-        } else if (operation instanceof Delete) {
-            wire.setRequestDeleteRange(((Delete) operation).toWire());
+        if (operation instanceof Get get) {
+            wire.setRequestRange(get.toWire());
+        } else if (operation instanceof Put put) {
+            wire.setRequestPut(put.toWire());
+        } else if (operation instanceof Delete delete) {
+            wire.setRequestDeleteRange(delete.toWire());
         } else {
             wire.setRequestTxn(((Transaction) operation).toWire());
         }

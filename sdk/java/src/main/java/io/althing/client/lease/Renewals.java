@@ -41,12 +41,16 @@ final class Renewals {
 
     @GuardedBy("lock")
     private final Map<Long, Kept> all = new HashMap<>();
+
     @GuardedBy("lock")
     private @Nullable OpenStream<LeaseKeepAliveRequest> stream;
+
     @GuardedBy("lock")
     private boolean isOpening;
+
     @GuardedBy("lock")
     private int failuresInRow;
+
     @GuardedBy("lock")
     private long lastAnswerNanos = System.nanoTime();
 
@@ -55,7 +59,7 @@ final class Renewals {
     }
 
     /// One lease and its pending renewal.
-    private final class Kept {
+    private static final class Kept {
         private final Lease lease;
         private boolean isUnderWay;
         private long sentNanos = System.nanoTime();
@@ -116,6 +120,7 @@ final class Renewals {
 
     /// Sends a renewal if one is due, or closes a silent stream. Returns the nanoseconds until the
     /// next check. A lease need not poll for a new stream, because a new stream renews all leases.
+    @GuardedBy("lock")
     private long renew(Kept kept, boolean isFirst, long now) {
         long dueInNanos = kept.sentNanos + kept.lease.ttlNanos() / PARTS - now;
         if (kept.isUnderWay) {
@@ -132,6 +137,7 @@ final class Renewals {
         return kept.answerNanos();
     }
 
+    @GuardedBy("lock")
     private void send(Kept kept, long now) {
         OpenStream<LeaseKeepAliveRequest> open = stream;
         if (open == null) {
@@ -143,6 +149,7 @@ final class Renewals {
         open.send(LeaseKeepAliveRequest.newBuilder().setID(kept.lease.id()).build());
     }
 
+    @GuardedBy("lock")
     private void open() {
         if (!isOpening) {
             isOpening = true;
@@ -150,6 +157,7 @@ final class Renewals {
         }
     }
 
+    @GuardedBy("lock")
     private void endStream(String why) {
         OpenStream<?> open = stream;
         if (open != null) {
@@ -157,6 +165,7 @@ final class Renewals {
         }
     }
 
+    @SuppressWarnings("GuardedBy") // The lambda runs at once, while the lock is held.
     private void opened(OpenStream<LeaseKeepAliveRequest> opened) {
         lock.lock();
         try {

@@ -33,10 +33,13 @@ public final class MessageConsumer implements AutoCloseable {
 
     private final Condition idle = lock.newCondition();
     private final ConsumerWindow<Delivered> window;
+
     @GuardedBy("lock")
     private boolean isStarting;
+
     @GuardedBy("lock")
     private boolean isCheckScheduled;
+
     @GuardedBy("lock")
     private boolean isStopping;
 
@@ -89,8 +92,11 @@ public final class MessageConsumer implements AutoCloseable {
         } finally {
             if (next != null) {
                 lock.lock();
-                isStarting = false;
-                lock.unlock();
+                try {
+                    isStarting = false;
+                } finally {
+                    lock.unlock();
+                }
             }
         }
     }
@@ -114,6 +120,7 @@ public final class MessageConsumer implements AutoCloseable {
         }
     }
 
+    @GuardedBy("lock")
     private void scheduleCheck() {
         if (window.hasWaiting() && !isCheckScheduled && !rpc.isClosed()) {
             isCheckScheduled = true;

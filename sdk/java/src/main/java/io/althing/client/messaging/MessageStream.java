@@ -44,8 +44,10 @@ final class MessageStream implements AutoCloseable {
 
     @GuardedBy("lock")
     private long bytes;
+
     @GuardedBy("lock")
     private UnsentChanges unsent = new UnsentChanges();
+
     @GuardedBy("lock")
     private boolean isFlushScheduled;
 
@@ -55,6 +57,7 @@ final class MessageStream implements AutoCloseable {
 
     private final Condition confirmed = lock.newCondition();
     private volatile boolean hasOneAttempt;
+
     @GuardedBy("lock")
     private boolean isClosed;
 
@@ -174,6 +177,7 @@ final class MessageStream implements AutoCloseable {
     }
 
     /// Adjusts the credit. Except in the constructor, the caller must hold the lock.
+    @GuardedBy("lock")
     private void addCredit(long moreMessages, long moreBytes) {
         if (!isClosed) {
             messages += moreMessages;

@@ -67,16 +67,22 @@ public final class RateLimiter implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final PermitBuffer permitBuffer;
+
     @GuardedBy("lock")
     private final LinkedHashSet<PendingAcquire> waiting = new LinkedHashSet<>();
+
     @GuardedBy("lock")
     private boolean isAsking;
+
     @GuardedBy("lock")
     private @Nullable ScheduledTask pause;
+
     @GuardedBy("lock")
     private long noneBeforeNanos;
+
     @GuardedBy("lock")
     private int missesInRow;
+
     @GuardedBy("lock")
     private boolean isClosed;
 
@@ -93,7 +99,7 @@ public final class RateLimiter implements AutoCloseable {
         this.rate = rate;
         this.source = source;
         this.scheduling = scheduling;
-        this.permitBuffer = new PermitBuffer(KEEP_NANOS, (long) Math.min(rate.in(KEEP_NANOS), rate.burst()));
+        this.permitBuffer = new PermitBuffer(KEEP_NANOS, (long) Math.min(rate.in(KEEP_NANOS), (double) rate.burst()));
         this.noneBeforeNanos = scheduling.nanos.getAsLong();
     }
 
@@ -260,6 +266,7 @@ public final class RateLimiter implements AutoCloseable {
 
     /// Serves callers in order. A caller that needs fewer permits does not overtake one that needs
     /// more.
+    @GuardedBy("lock")
     private void serve(List<PendingAcquire> served) {
         Iterator<PendingAcquire> all = waiting.iterator();
         while (all.hasNext()) {
@@ -277,6 +284,8 @@ public final class RateLimiter implements AutoCloseable {
     }
 
     /// Ends the wait of callers whose timeout comes before the next permit.
+    @GuardedBy("lock")
+    @SuppressWarnings("GuardedBy") // The lambda runs at once, while the lock is held.
     private void dropTimedOut(List<PendingAcquire> timedOut) {
         waiting.removeIf(each -> {
             boolean isLate = each.isTooLate(noneBeforeNanos + rate.nanosFor(each.missing() - 1));
@@ -290,6 +299,7 @@ public final class RateLimiter implements AutoCloseable {
 
     /// Schedules the next request for the callers that still wait. Random jitter spreads out the
     /// requests of different clients.
+    @GuardedBy("lock")
     private void scheduleNextRequest(long waitNanos) {
         if (waiting.isEmpty()) {
             return;

@@ -80,10 +80,13 @@ public final class Informer<T> implements AutoCloseable {
     // This object's monitor guards the fields below.
     @GuardedBy("this")
     private final IndexedCopy<T> copy;
+
     @GuardedBy("this")
     private long revision;
+
     @GuardedBy("this")
     private @Nullable Watcher watcher;
+
     @GuardedBy("this")
     private @Nullable AlthingException end;
 
@@ -191,6 +194,7 @@ public final class Informer<T> implements AutoCloseable {
         end(new ClientClosedException("the informer was closed", null));
     }
 
+    @GuardedBy("this")
     private void requireRunning() {
         if (end != null) {
             throw end;
@@ -205,6 +209,7 @@ public final class Informer<T> implements AutoCloseable {
         return Optional.ofNullable(entry == null ? null : entry.value());
     }
 
+    @GuardedBy("this")
     private NavigableMap<Bytes, T> objectsOf(Set<Bytes> selected) {
         requireRunning();
         NavigableMap<Bytes, T> objects = new TreeMap<>();

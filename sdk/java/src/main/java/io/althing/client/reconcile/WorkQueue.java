@@ -24,23 +24,30 @@ public final class WorkQueue<K> implements AutoCloseable {
     private record Due<K>(long nanos, long number, K key) {}
 
     // This object's monitor guards all fields.
-    @GuardedBy("this")
     private final long startNanos = System.nanoTime();
+
     @GuardedBy("this")
     private final Set<K> ready = new LinkedHashSet<>();
+
     @GuardedBy("this")
     private final Set<K> active = new HashSet<>();
+
     @GuardedBy("this")
     private final Set<K> addedWhileActive = new HashSet<>();
+
     @GuardedBy("this")
     private final Map<K, Integer> failures = new HashMap<>();
+
     @GuardedBy("this")
     private final Map<K, Due<K>> dueByKey = new HashMap<>();
+
     @GuardedBy("this")
     private final TreeSet<Due<K>> delayed =
             new TreeSet<>(Comparator.<Due<K>>comparingLong(Due::nanos).thenComparingLong(Due::number));
+
     @GuardedBy("this")
     private long lastNumber;
+
     @GuardedBy("this")
     private boolean isClosed;
 
@@ -124,6 +131,7 @@ public final class WorkQueue<K> implements AutoCloseable {
         notifyAll();
     }
 
+    @GuardedBy("this")
     private void release(K key) {
         active.remove(key);
         if (addedWhileActive.remove(key)) {

@@ -1,5 +1,6 @@
 package io.althing.client.rpc;
 
+import io.althing.client.concurrent.Background;
 import io.althing.client.error.AlthingException;
 import io.althing.client.error.CallInterruptedException;
 import io.althing.client.error.ClientClosedException;
@@ -114,7 +115,7 @@ public final class Answer<T> {
     /// future does not cancel the request.
     public CompletableFuture<T> future() {
         CompletableFuture<T> own = new CompletableFuture<>();
-        result.whenCompleteAsync(
+        Background.logFailure(result.whenCompleteAsync(
                 (value, failure) -> {
                     if (failure == null) {
                         own.complete(value);
@@ -122,21 +123,21 @@ public final class Answer<T> {
                         own.completeExceptionally(cause(failure));
                     }
                 },
-                callbacks);
+                callbacks));
         return own;
     }
 
     /// Calls one of the two listeners once, on the callback executor.
     public void onAnswer(Consumer<? super T> then, Consumer<? super AlthingException> otherwise) {
-        result.whenCompleteAsync(
+        Background.logFailure(result.whenCompleteAsync(
                 (value, failure) -> {
                     if (failure == null) {
-                        then.accept(value);
+                        Background.runListener(() -> then.accept(value));
                     } else {
-                        otherwise.accept(failure(failure));
+                        Background.runListener(() -> otherwise.accept(failure(failure)));
                     }
                 },
-                callbacks);
+                callbacks));
     }
 
     /// Declares that the caller no longer wants the result. A pending request for a resource, such
@@ -166,7 +167,7 @@ public final class Answer<T> {
         });
         return new Answer<>(both, callbacks, () -> {
             withdraw.run();
-            second.thenAccept(following -> following.withdraw.run());
+            Background.logFailure(second.thenAccept(following -> following.withdraw.run()));
         });
     }
 
@@ -188,13 +189,13 @@ public final class Answer<T> {
     /// Calls `then` with either the result or the failure, bypassing the callback executor. It may
     /// run on a network thread and must not block. Applications normally use [#onAnswer] instead.
     public void directly(BiConsumer<? super @Nullable T, ? super @Nullable AlthingException> then) {
-        result.whenComplete((value, failure) -> {
+        Background.logFailure(result.whenComplete((value, failure) -> {
             if (failure == null) {
                 then.accept(value, null);
             } else {
                 then.accept(null, failure(failure));
             }
-        });
+        }));
     }
 
     private static CallInterruptedException interrupted(InterruptedException e) {
@@ -211,11 +212,11 @@ public final class Answer<T> {
 
     private static AlthingException failure(Throwable failure) {
         Throwable cause = cause(failure);
-        if (cause instanceof AlthingException) {
-            return (AlthingException) cause;
+        if (cause instanceof AlthingException known) {
+            return known;
         }
-        if (cause instanceof Error) {
-            throw (Error) cause;
+        if (cause instanceof Error error) {
+            throw error;
         }
         if (cause instanceof CancellationException) {
             return new ClientClosedException("the request was withdrawn", cause);

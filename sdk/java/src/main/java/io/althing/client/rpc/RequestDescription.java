@@ -136,7 +136,7 @@ final class RequestDescription {
 
     static String of(MethodDescriptor<?, ?> method, Object request) {
         String words = WORDS.getOrDefault(method.getFullMethodName(), method.getFullMethodName());
-        return request instanceof Message ? words + about((Message) request) : words;
+        return request instanceof Message message ? words + about(message) : words;
     }
 
     private static String about(Message request) {
@@ -166,11 +166,10 @@ final class RequestDescription {
                             .toList());
             return all.size() > NAMES_MAX ? first + " and " + (all.size() - NAMES_MAX) + " more" : first;
         }
-        if (value instanceof Message) {
-            Message message = (Message) value;
+        if (value instanceof Message message) {
             return described(message.getField(message.getDescriptorForType().findFieldByName("name")));
         }
-        String text = value instanceof ByteString ? text((ByteString) value) : value.toString();
+        String text = value instanceof ByteString bytes ? text(bytes) : value.toString();
         return "'" + (text.length() > NAME_CHARS_MAX ? text.substring(0, NAME_CHARS_MAX) + "…" : text) + "'";
     }
 

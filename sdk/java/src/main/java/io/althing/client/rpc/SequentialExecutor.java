@@ -18,6 +18,7 @@ public final class SequentialExecutor implements Executor {
 
     @GuardedBy("lock")
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+
     @GuardedBy("lock")
     private boolean isRunning;
 

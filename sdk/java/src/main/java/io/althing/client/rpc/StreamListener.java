@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param <A> the type of the received messages
 final class StreamListener<A> extends SimpleForwardingClientCallListener<A> {
+    @SuppressWarnings("UnnecessaryLambda") // One named instance stands for no action.
     private static final Runnable KNOWN = () -> {};
 
     /// Records which event came first: null if none yet, [#KNOWN] if the owner has the stream, or

@@ -1,5 +1,6 @@
 package io.althing.client.rpc;
 
+import io.althing.client.concurrent.Background;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.AuthenticateResponse;
 import io.grpc.Metadata;
@@ -60,7 +61,7 @@ final class TokenCache {
         if (held == null) {
             throw new IllegalStateException("a token is never removed");
         }
-        held.whenComplete((token, failure) -> then.accept(token, failure));
+        Background.logFailure(held.whenComplete((token, failure) -> then.accept(token, failure)));
     }
 
     private void fetch(CompletableFuture<String> fresh) {
@@ -68,7 +69,7 @@ final class TokenCache {
                 .setName(login.user())
                 .setPassword(login.password())
                 .build();
-        authenticate.apply(request).whenComplete((response, failure) -> {
+        Background.logFailure(authenticate.apply(request).whenComplete((response, failure) -> {
             if (failure == null) {
                 fresh.complete(response.getToken());
             } else if (isAuthOff(failure)) {
@@ -76,7 +77,7 @@ final class TokenCache {
             } else {
                 fresh.completeExceptionally(failure);
             }
-        });
+        }));
     }
 
     private static boolean isAuthOff(Throwable failure) {

@@ -81,8 +81,8 @@ final class UnaryCall<Q, A, T> {
     private void sendToNextMember(@Nullable String token, @Nullable Throwable failure) {
         if (token == null) {
             fail(afterEarlierAttempts(
-                    failure instanceof AlthingException
-                            ? (AlthingException) failure
+                    failure instanceof AlthingException known
+                            ? known
                             : new UnavailableException("cannot log in", failure)));
             return;
         }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.api.v1.ReportRunRequest;
 import io.althing.api.v1.RunStep;
 import io.althing.api.v1.StacksGrpc;
+import io.althing.client.concurrent.Background;
 import io.althing.client.rpc.RetryMode;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -60,7 +61,7 @@ public final class RunReporter {
                     .addAllDependencies(dependencies.subList(0, Math.min(dependencies.size(), DEPENDENCIES_MAX)))
                     .build());
         }
-        send();
+        Background.logFailure(send());
     }
 
     /// Returns the number of the run.
@@ -79,7 +80,7 @@ public final class RunReporter {
                     .setStatus(RunStep.Status.valueOf(status.name()))
                     .setDetail(StackFields.cut(detail, DETAIL_CHARS_MAX))
                     .build());
-            send();
+            Background.logFailure(send());
         }
     }
 

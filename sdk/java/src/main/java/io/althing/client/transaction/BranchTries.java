@@ -16,8 +16,10 @@ final class BranchTries {
     private final Transactions transactions;
     private final String id;
     private final String branch;
+
     @GuardedBy("this")
     private final List<Answer<Long>> reports = new ArrayList<>();
+
     @GuardedBy("this")
     private boolean isDone;
 

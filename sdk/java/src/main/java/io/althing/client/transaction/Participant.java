@@ -41,8 +41,10 @@ public final class Participant implements AutoCloseable {
 
     @GuardedBy("lock")
     private int running;
+
     @GuardedBy("lock")
     private boolean isConnected;
+
     @GuardedBy("lock")
     private boolean isStopping;
 

@@ -15,22 +15,29 @@ public final class MemoryControlStore implements ControlStore {
     private static final int DEAD_ACTORS_MAX = 1000;
 
     // The monitor of this object guards all fields.
-    @GuardedBy("this")
     private final String secret;
+
     @GuardedBy("this")
     private final List<ControlView.Node> nodes = new ArrayList<>();
+
     @GuardedBy("this")
     private final List<ControlView.Job> jobs = new ArrayList<>();
+
     @GuardedBy("this")
     private final Map<String, ControlView.Actor> actors = new LinkedHashMap<>();
+
     @GuardedBy("this")
     private final Map<String, byte[]> creations = new HashMap<>();
+
     @GuardedBy("this")
     private final Map<String, ControlView.Group> groups = new LinkedHashMap<>();
+
     @GuardedBy("this")
     private final Deque<String> deadActors = new ArrayDeque<>();
+
     @GuardedBy("this")
     private long revision = 1;
+
     @GuardedBy("this")
     private boolean closed;
 
@@ -132,6 +139,7 @@ public final class MemoryControlStore implements ControlStore {
     }
 
     @Override
+    @SuppressWarnings("WaitNotInLoop") // An early return is allowed: the caller polls again.
     public synchronized ControlView view(long afterRevision, long waitMillis) {
         if (revision <= afterRevision && waitMillis > 0 && !closed) {
             try {
@@ -164,6 +172,7 @@ public final class MemoryControlStore implements ControlStore {
                 + namespace + ". Use that one, or choose another name.");
     }
 
+    @GuardedBy("this")
     private ControlView snapshot() {
         return new ControlView(
                 revision,
@@ -173,6 +182,7 @@ public final class MemoryControlStore implements ControlStore {
                 List.copyOf(groups.values()));
     }
 
+    @GuardedBy("this")
     private void stop(ControlView.Actor actor, boolean restart, String reason) {
         ControlView.ActorSpec spec = actor.spec();
         boolean again = restart && (spec.maxRestarts() < 0 || actor.restarts() < spec.maxRestarts());
@@ -196,6 +206,7 @@ public final class MemoryControlStore implements ControlStore {
         }
     }
 
+    @GuardedBy("this")
     private void changed() {
         revision++;
         for (ControlView.Actor actor : List.copyOf(actors.values())) {
@@ -211,6 +222,7 @@ public final class MemoryControlStore implements ControlStore {
         notifyAll();
     }
 
+    @GuardedBy("this")
     private void place(ControlView.Group group, ControlView.Node node) {
         List<Map<String, Double>> bundles = group.spec().bundles();
         if (group.removed()
@@ -227,6 +239,7 @@ public final class MemoryControlStore implements ControlStore {
         }
     }
 
+    @GuardedBy("this")
     private void place(ControlView.Actor actor, ControlView.Node node) {
         if (actor.phase() == ControlView.Phase.PENDING) {
             Resources.place(snapshot(), node, actor.spec().demand())

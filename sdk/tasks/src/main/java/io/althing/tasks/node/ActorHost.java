@@ -1,5 +1,6 @@
 package io.althing.tasks.node;
 
+import io.althing.client.concurrent.Background;
 import io.althing.tasks.control.ControlStore;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
@@ -122,13 +123,15 @@ final class ActorHost {
     private void construct(Hosted one, Note.Creation creation, WorkerPool.Worker worker) {
         one.worker = worker;
         worker.onEnd = reason -> report(one, reason);
-        endpoint.ask(worker.address, new Note.Construct(one.actor, creation)).thenAccept(answer -> {
-            if (answer instanceof Note.Done) {
-                untilStored(() -> store.actorStarted(one.actor.spec().id(), one.actor.incarnation(), worker.address));
-            } else if (answer instanceof Note.Refused refused && refused.badArgument()) {
-                stop(one, refused.reason());
-            }
-        });
+        Background.logFailure(endpoint.ask(worker.address, new Note.Construct(one.actor, creation))
+                .thenAccept(answer -> {
+                    if (answer instanceof Note.Done) {
+                        untilStored(() ->
+                                store.actorStarted(one.actor.spec().id(), one.actor.incarnation(), worker.address));
+                    } else if (answer instanceof Note.Refused refused && refused.badArgument()) {
+                        stop(one, refused.reason());
+                    }
+                }));
     }
 
     private void stopAll(Predicate<Hosted> which, String finalReason) {

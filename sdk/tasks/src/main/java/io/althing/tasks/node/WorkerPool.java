@@ -1,5 +1,6 @@
 package io.althing.tasks.node;
 
+import io.althing.client.concurrent.Background;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.wire.Endpoint;
 import io.althing.tasks.wire.Note;
@@ -146,11 +147,11 @@ final class WorkerPool {
         long token = ++lastToken;
         Worker worker = new Worker(job.id(), jvmOptions, launcher.launch(setups.apply(token, job), jvmOptions));
         workers.put(token, worker);
-        worker.launched
+        Background.logFailure(worker.launched
                 .ended()
                 .thenAcceptAsync(
                         reason -> ended(token, worker, reason),
-                        action -> Threads.daemon("ended", action).start());
+                        action -> Threads.daemon("ended", action).start()));
         return worker;
     }
 
@@ -215,13 +216,14 @@ final class WorkerPool {
                     && ++kept > 1
                     && now - worker.sinceNanos > IDLE_NANOS) {
                 worker.taken = true;
-                endpoint.ask(worker.address, new Note.Retire()).thenAccept(answer -> {
-                    if (answer instanceof Note.Done) {
-                        worker.kill();
-                    } else if (((Note.Refused) answer).badArgument()) {
-                        giveBack(worker);
-                    }
-                });
+                Background.logFailure(
+                        endpoint.ask(worker.address, new Note.Retire()).thenAccept(answer -> {
+                            if (answer instanceof Note.Done) {
+                                worker.kill();
+                            } else if (((Note.Refused) answer).badArgument()) {
+                                giveBack(worker);
+                            }
+                        }));
             }
         }
     }

@@ -53,6 +53,7 @@ final class Actors implements ParallelActorContext {
         }
     }
 
+    @SuppressWarnings("ReachabilityFenceUsage") // After an exception the references are not needed.
     static <T> ActorRef<T> create(
             RayFunc factory, @Nullable Object[] arguments, ActorCreationOptions options, int instances) {
         Core core = Core.current();

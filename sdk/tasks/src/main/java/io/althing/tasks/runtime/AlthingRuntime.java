@@ -140,6 +140,7 @@ public final class AlthingRuntime implements RayRuntime {
     }
 
     @Override
+    @SuppressWarnings("TypeParameterUnusedInFormals") // The caller chooses the type.
     public <T extends BaseActorHandle> T getActorHandle(ActorId id) {
         return (T) new ActorRef<>(
                 Core.current()

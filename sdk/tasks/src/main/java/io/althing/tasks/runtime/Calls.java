@@ -95,6 +95,7 @@ final class Calls {
     }
 
     /// Calls a task with a `demand`, or else a method of `actor`. Takes the lock.
+    @SuppressWarnings("ReachabilityFenceUsage") // After an exception the references are not needed.
     Ref<Object> submit(
             RayFunc func,
             @Nullable Object[] arguments,

@@ -35,6 +35,7 @@ final class Driver {
     private final @Nullable WorkerNode node;
     private final Core core;
 
+    @SuppressWarnings("StaticAssignmentInConstructor") // A process has one driver.
     private Driver(ControlStore store, @Nullable WorkerNode node, Core core) {
         this.store = store;
         this.node = node;

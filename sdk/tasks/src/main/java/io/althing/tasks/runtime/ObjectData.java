@@ -73,6 +73,7 @@ final class ObjectData {
     }
 
     /// Makes an object of this process from a value that was encoded for it.
+    @SuppressWarnings("ReachabilityFenceUsage") // After an exception the references are not needed.
     <T> Ref<T> own(Encoded encoded, String callSite) {
         synchronized (endpoint) {
             Ref<T> ref = core.objects.create(callSite);

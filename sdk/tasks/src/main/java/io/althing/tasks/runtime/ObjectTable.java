@@ -2,6 +2,7 @@ package io.althing.tasks.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import io.althing.client.concurrent.Background;
 import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.ownership.ReferenceCounter;
 import io.althing.tasks.wire.Endpoint;
@@ -203,19 +204,20 @@ final class ObjectTable implements ReferenceCounter.Effects {
             return;
         }
         slot.asked = true;
-        endpoint.ask(slot.key.owner(), new Note.Locate(slot.key, lostFile)).thenAccept(answer -> {
-            slot.asked = false;
-            fill(
-                    slot,
-                    answer instanceof Note.Located located
-                            ? located.value()
-                            : Failure.of(
-                                    Failure.Kind.OWNER,
-                                    "The object " + slot.key + " is lost, because its owner " + slot.key.owner()
-                                            + " has died or is unreachable. "
-                                            + "The owner is the process that called remote() or put(): "
-                                            + "create long-lived objects in the driver."));
-        });
+        Background.logFailure(endpoint.ask(slot.key.owner(), new Note.Locate(slot.key, lostFile))
+                .thenAccept(answer -> {
+                    slot.asked = false;
+                    fill(
+                            slot,
+                            answer instanceof Note.Located located
+                                    ? located.value()
+                                    : Failure.of(
+                                            Failure.Kind.OWNER,
+                                            "The object " + slot.key + " is lost, because its owner " + slot.key.owner()
+                                                    + " has died or is unreachable. "
+                                                    + "The owner is the process that called remote() or put(): "
+                                                    + "create long-lived objects in the driver."));
+                }));
     }
 
     private void locate(Endpoint.Sender from, Note.Locate request) {

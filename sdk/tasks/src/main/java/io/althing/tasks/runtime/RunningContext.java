@@ -89,7 +89,8 @@ final class RunningContext implements RuntimeContext {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // Ray's API lets the caller choose the type.
+    // The caller chooses the type.
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Ray's API lets the caller choose the type.
     public <T extends BaseActorHandle> T getCurrentActorHandle() {
         return (T) new ActorRef<>(Core.current().requireActor().spec(), null);
     }

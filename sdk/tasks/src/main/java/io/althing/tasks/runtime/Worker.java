@@ -2,6 +2,7 @@ package io.althing.tasks.runtime;
 
 import static java.util.Objects.requireNonNull;
 
+import io.althing.client.concurrent.Background;
 import io.althing.tasks.control.ControlView;
 import io.althing.tasks.ownership.OwnedKey;
 import io.althing.tasks.wire.Endpoint;
@@ -238,6 +239,7 @@ final class Worker {
 
     /// The caller releases the arguments when the result comes, so owners must know of this worker's
     /// references by then. In turn, the references in the result live here until the caller has them.
+    @SuppressWarnings("ReachabilityFenceUsage") // After an exception the references are not needed.
     private void answer(String caller, Note.Result result, List<Ref<?>> refs) {
         CountDownLatch registered = new CountDownLatch(1);
         List<OwnedKey> lent = new ArrayList<>(0);
@@ -263,7 +265,8 @@ final class Worker {
         unanswered--;
         ranSinceCollection = true;
         if (!lent.isEmpty()) {
-            endpoint.ask(caller, result).thenRun(() -> lent.forEach(core.objects.counter::release));
+            Background.logFailure(
+                    endpoint.ask(caller, result).thenRun(() -> lent.forEach(core.objects.counter::release)));
         } else if (actor != null && unanswered > 0) {
             endpoint.sendLater(caller, result);
         } else {

@@ -66,6 +66,7 @@ final class Link {
     }
 
     /// Writes what the socket takes, and says whether that was everything.
+    @SuppressWarnings("ByteBufferBackingArray") // The buffer has its own array, without an offset.
     boolean flush() {
         if (key == null || !key.isValid() || !handshake.isDone()) {
             return true;

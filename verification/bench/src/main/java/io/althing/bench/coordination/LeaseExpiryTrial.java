@@ -60,7 +60,7 @@ public final class LeaseExpiryTrial implements Trial {
                 return List.of(
                         Measurement.lower("from the first key deleted to the last, s", seconds),
                         Measurement.higher("keys deleted/s", scale.leases() / seconds),
-                        Measurement.lower("elections meanwhile", ConsensusStatus.term(first) - termBefore),
+                        Measurement.lower("elections meanwhile", (double) (ConsensusStatus.term(first) - termBefore)),
                         Measurement.lower("puts of another client meanwhile, p99 ms", others.millis(99)));
             }
         }

@@ -1,6 +1,7 @@
 package io.althing.bench.coordination;
 
 import io.althing.bench.client.Timing;
+import io.althing.client.concurrent.Background;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,7 +38,7 @@ final class LockHandovers {
             micros.recordValue((nowNanos - givenBackNanos) / 1_000);
         }
         givenBackNanos = nowNanos;
-        givenBackRevision.thenAccept(before -> check(before, held.revision()));
+        Background.logFailure(givenBackRevision.thenAccept(before -> check(before, held.revision())));
         CompletionStage<Long> released = benchLock.release(held);
         givenBackRevision = released.toCompletableFuture();
         return released;

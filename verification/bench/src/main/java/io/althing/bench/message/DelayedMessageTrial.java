@@ -93,12 +93,11 @@ public final class DelayedMessageTrial implements Trial {
                         Measurement.higher("messages sent/s", batches * BATCH / fillSeconds),
                         Measurement.lower("from their time to the last one received, s", seconds),
                         Measurement.higher("messages received/s", batches * BATCH / seconds),
-                        Measurement.lower("messages after a later one", arrivals.misordered()),
-                        Measurement.lower("elections meanwhile", ConsensusStatus.term(first) - termBefore),
+                        Measurement.lower("messages after a later one", (double) arrivals.misordered()),
+                        Measurement.lower("elections meanwhile", (double) (ConsensusStatus.term(first) - termBefore)),
                         Measurement.lower("puts of another client meanwhile, p99 ms", others.millis(99)),
-                        Measurement.lower(
-                                "resident memory of all members, MiB",
-                                benchCluster.usage().residentBytes() >> 20));
+                        Measurement.lower("resident memory of all members, MiB", (double)
+                                (benchCluster.usage().residentBytes() >> 20)));
             }
         }
     }

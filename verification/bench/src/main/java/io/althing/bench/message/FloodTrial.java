@@ -11,6 +11,7 @@ import io.althing.bench.trial.Trial;
 import io.althing.client.Althing;
 import io.althing.client.admin.Access;
 import io.althing.client.admin.Permission;
+import io.althing.client.concurrent.Background;
 import io.althing.client.kv.Keys;
 import io.althing.client.messaging.NewMessage;
 import io.althing.client.messaging.TopicSettings;
@@ -246,7 +247,7 @@ public final class FloodTrial implements Trial {
 
         private void next(Supplier<CompletableFuture<?>> request, CompletableFuture<Boolean> end) {
             long sentNanos = System.nanoTime();
-            request.get().whenComplete((_, failure) -> {
+            Background.logFailure(request.get().whenComplete((_, failure) -> {
                 if (failure != null) {
                     end.completeExceptionally(failure);
                 } else if (isOver) {
@@ -257,7 +258,7 @@ public final class FloodTrial implements Trial {
                     }
                     next(request, end);
                 }
-            });
+            }));
         }
     }
 }

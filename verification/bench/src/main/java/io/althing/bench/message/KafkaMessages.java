@@ -45,6 +45,7 @@ final class KafkaMessages implements MessageClient {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback receives the failure.
     public CompletionStage<?> send(byte[] body) {
         CompletableFuture<Void> acknowledged = new CompletableFuture<>();
         producer.send(new ProducerRecord<>(TOPIC, body), (_, failure) -> {

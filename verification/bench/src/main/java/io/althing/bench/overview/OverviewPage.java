@@ -12,6 +12,8 @@ import java.util.Locale;
 /// The overview in Markdown, with its chart in a file beside it. It has no other links, so it can be anywhere.
 final class OverviewPage {
     private static final double MIB = 1 << 20;
+
+    @SuppressWarnings("InlineFormatString") // The script is too long to be inline.
     private static final String BEGINNING = """
             # Althing beside the systems that it replaces
 

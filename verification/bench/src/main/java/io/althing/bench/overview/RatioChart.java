@@ -1,5 +1,6 @@
 package io.althing.bench.overview;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.DoubleStream;
@@ -100,6 +101,7 @@ final class RatioChart {
         return LEFT + (WIDTH - LEFT - RIGHT) * (doublings - least) / (most - least);
     }
 
+    @FormatMethod
     private void say(String format, Object... values) {
         svg.append(String.format(Locale.ROOT, format, values)).append('\n');
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 
 /// A Markdown page for the documentation, with its plots in a folder beside it.
 public final class BenchReport {
+    @SuppressWarnings("InlineFormatString") // The script is too long to be inline.
     private static final String INTRODUCTION = """
             # %s
 

@@ -33,11 +33,14 @@ public record LoadSummary(
                 median(loadRuns, loadRun -> loadRun.loadResult().millis(99)),
                 median(
                         loadRuns,
-                        loadRun -> perAnswer(loadRun, loadRun.processUsage().cpuNanos()) / 1e3),
+                        loadRun -> perAnswer(
+                                        loadRun, (double) loadRun.processUsage().cpuNanos())
+                                / 1e3),
                 median(loadRuns, loadRun -> loadRun.processUsage().residentBytes() / (double) (1 << 20)),
                 median(
                         loadRuns,
-                        loadRun -> perAnswer(loadRun, loadRun.processUsage().writtenBytes())),
+                        loadRun -> perAnswer(
+                                loadRun, (double) loadRun.processUsage().writtenBytes())),
                 median(loadRuns, LoadRun::stolen),
                 loadRuns.stream()
                         .mapToLong(loadRun -> loadRun.loadResult().errors())

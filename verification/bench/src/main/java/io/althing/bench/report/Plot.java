@@ -1,5 +1,6 @@
 package io.althing.bench.report;
 
+import com.google.errorprone.annotations.FormatMethod;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -156,6 +157,7 @@ record Plot(Axis across, Axis up, Map<String, SortedMap<Double, Double>> lines) 
                     : String.format(Locale.ROOT, "%.3g", value);
         }
 
+        @FormatMethod
         private void say(String format, Object... values) {
             svg.append(String.format(Locale.ROOT, format, values)).append('\n');
         }

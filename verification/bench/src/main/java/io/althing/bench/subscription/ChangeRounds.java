@@ -27,8 +27,10 @@ final class ChangeRounds {
 
     @GuardedBy("this")
     private int missing;
+
     @GuardedBy("this")
     private long askedNanos;
+
     @GuardedBy("this")
     private CompletableFuture<Void> all = new CompletableFuture<>();
 
@@ -95,6 +97,6 @@ final class ChangeRounds {
                 Measurement.lower("p99 ms", each.millis(99)),
                 Measurement.lower("to the last subscriber, p50 ms", last.millis(50)),
                 Measurement.lower("to the last subscriber, p99 ms", last.millis(99)),
-                Measurement.informational("changes", last.count()));
+                Measurement.informational("changes", (double) last.count()));
     }
 }

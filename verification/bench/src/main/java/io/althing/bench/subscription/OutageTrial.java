@@ -123,7 +123,7 @@ public final class OutageTrial implements Trial {
             rounds++;
         } while (trueSeconds < seconds);
         List<Measurement> measurements = new ArrayList<>();
-        measurements.add(Measurement.informational("look-ups of each kind", rounds));
+        measurements.add(Measurement.informational("look-ups of each kind", (double) rounds));
         measurements.add(Measurement.informational("true age at the end, s", trueSeconds));
         clients.forEach(client -> client.addResults(measurements));
         return measurements;
@@ -143,6 +143,7 @@ public final class OutageTrial implements Trial {
                 response.headers().firstValueAsLong("X-Consul-LastContact").orElse(0));
     }
 
+    @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     private static Duration overDns(int port) throws IOException {
         var resolver = new SimpleResolver(new InetSocketAddress(HOST, port));
         resolver.setTimeout(LOOKUP_TIMEOUT);
@@ -195,7 +196,7 @@ public final class OutageTrial implements Trial {
         }
 
         void addResults(List<Measurement> measurements) {
-            measurements.add(Measurement.lower(name + ": failed look-ups", failures));
+            measurements.add(Measurement.lower(name + ": failed look-ups", (double) failures));
             if (statesAge) {
                 measurements.add(Measurement.informational(name + ": stated age at the end, s", statedSeconds));
                 measurements.add(Measurement.lower(name + ": stated age too low by at most, s", understatedSecondsMax));

@@ -98,11 +98,11 @@ public final class RegistryTrial implements Trial {
                     "processors that all members use", (double) used.cpuNanos() / (System.nanoTime() - fromNanos)));
             measurements.add(Measurement.lower("resident memory of all members, MiB", used.residentBytes() / MIB));
             long beforeKill = count(admin, services);
-            measurements.add(Measurement.lower(
-                    "instances that disappear before the kill", (long) services * INSTANCES_OF_SERVICE - beforeKill));
+            measurements.add(Measurement.lower("instances that disappear before the kill", (double)
+                    ((long) services * INSTANCES_OF_SERVICE - beforeKill)));
             killLeader(benchCluster);
-            measurements.add(Measurement.lower(
-                    "instances that disappear when the leader is killed", beforeKill - count(admin, services)));
+            measurements.add(Measurement.lower("instances that disappear when the leader is killed", (double)
+                    (beforeKill - count(admin, services))));
             return measurements;
         }
     }
@@ -172,9 +172,9 @@ public final class RegistryTrial implements Trial {
     private static void killLeader(BenchCluster benchCluster) throws IOException {
         int leader = ConsensusStatus.leader(benchCluster.endpoints());
         benchCluster.kill(leader);
-        TimedWait.pause(TTL.toSeconds());
+        TimedWait.pause((double) TTL.toSeconds());
         benchCluster.start(leader);
-        TimedWait.pause(TTL.toSeconds());
+        TimedWait.pause((double) TTL.toSeconds());
     }
 
     /// The instances with a lease that are still registered.

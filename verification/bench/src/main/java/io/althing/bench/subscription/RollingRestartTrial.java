@@ -100,12 +100,13 @@ public final class RollingRestartTrial implements Trial {
             }
         }
         return List.of(
-                Measurement.informational("calls", callers.calls.sum()),
-                Measurement.lower("failed calls", callers.failures.sum()),
+                Measurement.informational("calls", (double) callers.calls.sum()),
+                Measurement.lower("failed calls", (double) callers.failures.sum()),
                 Measurement.lower("drains that not all callers confirmed", unconfirmed));
     }
 
     /// On a new port, so that each call to a stopped server fails.
+    @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     private static void start(Services services, Deque<Server> servers) throws IOException {
         HttpServer http = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
         http.createContext("/", exchange -> {
@@ -118,7 +119,9 @@ public final class RollingRestartTrial implements Trial {
                 InstanceOptions.of(SERVICE, HOST, http.getAddress().getPort()));
         servers.addLast(new Server(http, registration));
         TimedWait.get(
-                "a registration", LIMIT.toSeconds(), registration.started().future());
+                "a registration",
+                (double) LIMIT.toSeconds(),
+                registration.started().future());
     }
 
     private static final class Callers implements AutoCloseable {
@@ -130,7 +133,7 @@ public final class RollingRestartTrial implements Trial {
         private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
         void add(ServiceView view) throws IOException {
-            TimedWait.until("the servers", LIMIT.toSeconds(), view::instances, all -> all.size() == SERVERS);
+            TimedWait.until("the servers", (double) LIMIT.toSeconds(), view::instances, all -> all.size() == SERVERS);
             threads.execute(() -> {
                 while (!threads.isShutdown()) {
                     calls.increment();

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /// Member processes of one system on this machine.
 public final class BenchCluster implements AutoCloseable {
-    private static final Duration SERVE_LIMIT = Duration.ofSeconds(180);
+    private static final Duration SERVE_LIMIT = Duration.ofMinutes(3);
     private static final int END_SECONDS = 20;
 
     /// Connects to one member.

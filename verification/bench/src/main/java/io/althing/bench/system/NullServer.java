@@ -29,6 +29,7 @@ public final class NullServer {
     /// Starts a server in this process.
     ///
     /// @param port on the loopback interface; 0 for any
+    @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     public static Server start(int port) throws IOException {
         return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", port))
                 .bossEventLoopGroup(new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory()))

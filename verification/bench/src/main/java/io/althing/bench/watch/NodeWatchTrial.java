@@ -11,6 +11,7 @@ import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.Trial;
 import io.althing.bench.zookeeper.LoadSession;
+import io.althing.client.concurrent.Background;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
@@ -150,13 +151,13 @@ public final class NodeWatchTrial implements Trial {
         private void write(int node) {
             missing[node] = watchesPerNode;
             sentNanos[node] = System.nanoTime();
-            session(node + 1)
+            Background.logFailure(session(node + 1)
                     .request(OpCode.setData, new SetDataRequest(prefix + node, value, -1))
                     .whenComplete((_, cause) -> {
                         if (cause != null) {
                             asyncFailures.fail("a write failed", cause);
                         }
-                    });
+                    }));
         }
 
         private void event(WatcherEvent event) {

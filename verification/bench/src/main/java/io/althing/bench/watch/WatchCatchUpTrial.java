@@ -11,6 +11,7 @@ import io.althing.bench.system.BenchCluster;
 import io.althing.bench.trial.Measurement;
 import io.althing.bench.trial.Scale;
 import io.althing.bench.trial.Trial;
+import io.althing.client.concurrent.Background;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ public final class WatchCatchUpTrial implements Trial {
             long fromNanos = System.nanoTime();
             for (EtcdClient etcdClient : etcdClients.all()) {
                 Reader reader = new Reader(puts, asyncFailures);
-                MultiWatchStream.open(etcdClient, List.of(watch), reader, asyncFailures);
+                Background.logFailure(MultiWatchStream.open(etcdClient, List.of(watch), reader, asyncFailures));
                 ends.add(reader.end);
             }
             asyncFailures.await(

@@ -38,6 +38,8 @@ import org.apache.zookeeper.proto.WatcherEvent;
 
 /// One connection of a session. ZooKeeper's client has two threads per session; here one thread
 /// serves all sessions, so that the load leaves most of the CPU to the servers.
+// Listeners would distort the measurement. A failed write reaches exceptionCaught.
+@SuppressWarnings("FutureReturnValueIgnored")
 public final class LoadSession extends SimpleChannelInboundHandler<ByteBuf> implements AutoCloseable {
     private static final EventLoopGroup LOOP = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private static final int TIMEOUT_MILLIS = 30_000;

@@ -39,6 +39,7 @@ final class MemberProxy implements AutoCloseable {
         return serverSocket.getLocalPort();
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // The yield only keeps a failing loop from using a whole core.
     void open() {
         Thread.ofVirtual().start(() -> {
             while (!isClosed) {

@@ -44,7 +44,7 @@ public final class KeyTransactionLoad implements ClientLoad {
     private static final long WORK_NANOS = 60_000_000_000L;
     private static final long MOVE_NANOS = 2_000_000_000L;
     private static final int MOVES_PER_KILL = 8;
-    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private record Part(BankAndLists workload, boolean isSharded) {}
 

@@ -1,6 +1,7 @@
 package io.althing.chaos.load;
 
 import io.althing.chaos.cluster.MemberClient;
+import io.althing.platform.concurrent.Background;
 import io.althing.simulation.workload.RecordedCall;
 import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
@@ -45,8 +46,12 @@ final class GrpcRequestRecorder implements AutoCloseable {
     GrpcRequestRecorder(List<MemberClient> memberClients, CallTimeline callTimeline) {
         this.members = memberClients;
         this.callTimeline = callTimeline;
-        thread.scheduleWithFixedDelay(
-                () -> memberClients.forEach(MemberClient::reconnect), WAKE_MILLIS, WAKE_MILLIS, TimeUnit.MILLISECONDS);
+        Background.scheduleWithFixedDelay(
+                thread,
+                () -> memberClients.forEach(MemberClient::reconnect),
+                WAKE_MILLIS,
+                WAKE_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     int size() {
@@ -106,7 +111,7 @@ final class GrpcRequestRecorder implements AutoCloseable {
 
     void after(long nanos, Runnable task) {
         try {
-            thread.schedule(() -> run(task), nanos, TimeUnit.NANOSECONDS);
+            Background.schedule(thread, () -> run(task), nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
             // The recorder is closed.
         }

@@ -34,8 +34,10 @@ final class RegisterServer implements AutoCloseable {
 
     @GuardedBy("this")
     private final Map<String, Long> greatest = new HashMap<>();
+
     @GuardedBy("this")
     private List<Write> writes = new ArrayList<>();
+
     @GuardedBy("this")
     private long refusedReads;
 

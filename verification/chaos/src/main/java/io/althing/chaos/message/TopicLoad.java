@@ -28,7 +28,7 @@ public final class TopicLoad implements ClientLoad {
     private static final int KEYS_OF_PAGE = 1_000;
 
     private static final long WORK_NANOS = 60_000_000_000L;
-    private static final Duration LIMIT = Duration.ofSeconds(120);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final AvailabilityProbe availabilityProbe;
     private final Althing althing;

@@ -12,7 +12,7 @@ import java.util.List;
 /// @param failed failed writes of that client
 /// @param checks the number of responses and events that were checked
 /// @param undecided keys whose search for an order of calls was too large
-/// @param figures additional statistics of the load
+/// @param statistics additional statistics of the load
 public record ChaosResult(
         String command,
         long seed,

@@ -1,5 +1,6 @@
 package io.althing.chaos.report;
 
+import com.google.errorprone.annotations.FormatMethod;
 import io.althing.chaos.load.CallTimeline;
 import java.util.List;
 import java.util.Locale;
@@ -70,6 +71,7 @@ final class TimelineChart {
         svg.append("</svg>");
     }
 
+    @FormatMethod
     private void say(String format, Object... values) {
         svg.append(String.format(Locale.ROOT, format, values)).append('\n');
     }

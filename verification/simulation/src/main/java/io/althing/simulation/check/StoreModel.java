@@ -63,6 +63,7 @@ final class StoreModel {
         return commandResult;
     }
 
+    @SuppressWarnings("IdentityHashMapUsage") // Comparing large bodies by content would be slow.
     private CommandResult execute(Command command, long revision) {
         return switch (command) {
             case Command.Put put -> put(put, revision);

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -145,7 +146,7 @@ public final class SimDisk {
     public boolean damage(BiPredicate<SimFile, RandomGenerator> how) {
         List<SimFile> candidates = names.entrySet().stream()
                 .filter(entry -> entry.getKey().toString().endsWith(".journal"))
-                .map(SortedMap.Entry::getValue)
+                .map(Map.Entry::getValue)
                 .toList();
         if (candidates.isEmpty()) {
             return false;

@@ -165,7 +165,7 @@ public final class SimMember {
                 next.diskExecutor(20_000),
                 next.leaseExecutor(10_000),
                 next.diskExecutor(startConditions.diskNanos),
-                next.executor(20_000)::execute,
+                next.executor(20_000),
                 new SimHalt(),
                 new NodeMetrics(Long.MAX_VALUE),
                 Features.stateMachines());

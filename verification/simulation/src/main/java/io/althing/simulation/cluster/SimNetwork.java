@@ -108,7 +108,7 @@ public final class SimNetwork {
         }
     }
 
-    private final class Connection {
+    private static final class Connection {
         final MemberId to;
         boolean isUp;
 

@@ -60,6 +60,7 @@ final class SimulationOptions {
 
     private SimulationOptions() {}
 
+    @SuppressWarnings("SystemConsoleNull") // The console is null if the output is redirected.
     private static boolean isTerminal() {
         Console console = System.console();
         return console != null && console.isTerminal();

@@ -118,8 +118,8 @@ public final class PatchCompiler {
             if (source != null) {
                 try {
                     files.put(hunk.file(), hunk.apply(source));
-                } catch (IllegalArgumentException e) {
-                    continue;
+                } catch (IllegalArgumentException _) {
+                    // The file stays as it is.
                 }
             }
         }

@@ -23,6 +23,7 @@ import java.util.Locale;
 /// also                              (between two changes of one file)
 /// ```
 public final class PatchFile {
+    @SuppressWarnings("InlineFormatString") // The script is too long to be inline.
     private static final String MARK = "io.althing.simulation.patch.Probe.mark(\"%s\");";
 
     private final List<Patch> patches = new ArrayList<>();

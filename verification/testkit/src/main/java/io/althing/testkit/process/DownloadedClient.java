@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 /// One version of a client library in a folder of its own, with a program that uses it.
 public final class DownloadedClient {
     private static final Duration LIMIT = Duration.ofMinutes(10);
+
+    @SuppressWarnings("InlineFormatString") // The script is too long to be inline.
     private static final String POM = """
             <project><modelVersion>4.0.0</modelVersion>
             <groupId>g</groupId><artifactId>a</artifactId><version>1</version>

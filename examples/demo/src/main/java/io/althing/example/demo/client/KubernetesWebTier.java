@@ -26,6 +26,8 @@ public final class KubernetesWebTier implements RolloutScene.WebTier {
               selector: {app: web}
               ports: [{port: 8080}]
             """;
+
+    @SuppressWarnings("InlineFormatString") // The script is too long to be inline.
     private static final String DEPLOYMENT = """
             apiVersion: apps/v1
             kind: Deployment
@@ -95,6 +97,7 @@ public final class KubernetesWebTier implements RolloutScene.WebTier {
 
     /// The JDK's clients would repeat a request that has failed.
     @Override
+    @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     public int request() throws IOException {
         try (var socket = new Socket("127.0.0.1", nodePort)) {
             socket.setSoTimeout(RESPONSE_MILLIS_MAX);

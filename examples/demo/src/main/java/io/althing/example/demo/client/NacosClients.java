@@ -32,7 +32,7 @@ public final class NacosClients {
     public ServicesScene.Discovery discovery(String service) throws NacosException {
         NamingService caller = NacosFactory.createNamingService(serverAddr);
         return new ServicesScene.Discovery() {
-            /// By port, as a client has one instance of a service.
+            // By port, as a client has one instance of a service.
             private final Map<Integer, NamingService> registrants = new HashMap<>();
 
             @Override
@@ -47,7 +47,7 @@ public final class NacosClients {
                 registrant.registerInstance(service, instance);
             }
 
-            /// Asks the cluster: the client's own copy would hide what is missing there.
+            // Asks the cluster: the client's own copy would hide what is missing there.
             @Override
             public List<Integer> ports() throws NacosException {
                 return caller.selectInstances(service, true, false).stream()

@@ -35,6 +35,7 @@ public final class ServicesScene extends Scene {
         }
     }
 
+    @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     private static int startInstance() throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
         server.createContext("/", exchange -> {

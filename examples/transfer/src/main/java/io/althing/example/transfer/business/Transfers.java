@@ -60,6 +60,6 @@ final class Transfers implements Scenario {
         for (Connection bank : databases) {
             cents += Sql.number(bank, "SELECT SUM(cents) FROM account");
         }
-        return List.of(new Balance("cents in all banks", BANKS.size() * Bank.ACCOUNTS * Bank.CENTS, cents));
+        return List.of(new Balance("cents in all banks", (long) BANKS.size() * Bank.ACCOUNTS * Bank.CENTS, cents));
     }
 }

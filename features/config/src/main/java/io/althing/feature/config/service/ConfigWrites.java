@@ -93,6 +93,7 @@ final class ConfigWrites {
                                 : CompletableFuture.failedFuture(RequestErrors.of(error)));
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     private CompletableFuture<Long> prepareInTurn(Caller caller, ConfigRequest request, long bytes) {
         return checks.submit(
                         caller, bytes, () -> state.readNow(keys -> prepare(new ConfigReader(keys), caller, request)))

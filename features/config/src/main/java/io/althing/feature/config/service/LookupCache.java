@@ -20,6 +20,7 @@ final class LookupCache {
 
     @GuardedBy("this")
     private final Map<Key, ConfigLookup> lookups = new HashMap<>();
+
     @GuardedBy("this")
     private long storeRevision;
 

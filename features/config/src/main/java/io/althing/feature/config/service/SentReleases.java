@@ -30,6 +30,7 @@ public final class SentReleases {
 
     @GuardedBy("this")
     private final SequencedMap<Recipient, Sent> waiting = new LinkedHashMap<>();
+
     @GuardedBy("this")
     private Runnable wake = () -> {};
 

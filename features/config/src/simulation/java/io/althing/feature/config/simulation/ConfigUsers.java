@@ -50,7 +50,10 @@ public final class ConfigUsers implements ModuleWorkload {
 
     private final LongSupplier clock;
     private final MasterKeys masterKeys;
+
+    @SuppressWarnings("IdentityHashMapUsage") // Comparing large bodies by content would be slow.
     private final Map<Command, ConfigRequest> requests = new IdentityHashMap<>();
+
     private final Map<String, ConfigOperation> files = new TreeMap<>();
 
     /// For the revision of a draft, the earliest time for which a client has requested its release.

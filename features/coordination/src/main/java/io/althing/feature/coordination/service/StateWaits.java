@@ -5,6 +5,7 @@ import io.althing.feature.coordination.state.CoordinationRequest;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ChangeFeed;
@@ -103,7 +104,8 @@ final class StateWaits {
             access.require(caller, permission);
             call.onNext(last);
         });
-        access.read(caller, permission, keys -> new First<>(response.apply(keys), keys.revision()))
+        Background.logFailure(access.read(
+                        caller, permission, keys -> new First<>(response.apply(keys), keys.revision()))
                 .whenComplete((first, failure) -> {
                     if (failure != null) {
                         call.onError(RequestErrors.of(failure));
@@ -118,6 +120,6 @@ final class StateWaits {
                         });
                         call.setTimeout(waitMillis, () -> respond.accept(access.readNow(response)));
                     }
-                });
+                }));
     }
 }

@@ -71,7 +71,7 @@ final class RolloutView {
                 .setProblem(problem.path("message").asText(""))
                 .addAllReplicaSets(byUid.values().stream()
                         .map(RolloutReplicaSet.Builder::build)
-                        .sorted(Comparator.comparing(RolloutReplicaSet::getNumber)
+                        .sorted(Comparator.comparingLong(RolloutReplicaSet::getNumber)
                                 .thenComparing(RolloutReplicaSet::getName)
                                 .reversed())
                         .toList())

@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
 /// cannot be refused after its write.
 record ClientLink(ProtocolContext context, ReadQueue queue, Caller caller) implements StoreLink {
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     public <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> request) {
         return queue.submit(caller, 0, request).thenCompose(result -> result);
     }

@@ -12,6 +12,7 @@ import java.util.random.RandomGenerator;
 /// The link of a controller's requests, which run on its scheduler.
 record ControllerLink(ControllerContext context) implements StoreLink {
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     public <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> request) {
         return CompletableFuture.supplyAsync(request, context).thenCompose(result -> result);
     }

@@ -2,8 +2,10 @@ package io.althing.feature.kubernetes.webhook;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.althing.node.transport.Channels;
 import io.althing.platform.OutboundThreads;
 import io.althing.platform.TargetNetworks;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.settings.ProtocolSetting;
 import io.althing.store.data.Limit;
 import io.netty.bootstrap.Bootstrap;
@@ -170,7 +172,7 @@ public final class HttpsTransport implements WebhookTransport {
                     }
                 })
                 .connect(address, link.target.port());
-        response.whenComplete((_, _) -> connecting.cancel(true));
+        Background.logFailure(response.whenComplete((_, _) -> connecting.cancel(true)));
         connecting.addListener(_ -> {
             if (connecting.isSuccess()) {
                 link.send(request, response, null);
@@ -200,11 +202,11 @@ public final class HttpsTransport implements WebhookTransport {
             Channel open = Objects.requireNonNull(channel);
             response = next;
             retry = ifClosed;
-            next.whenComplete((_, failure) -> {
+            Background.logFailure(next.whenComplete((_, failure) -> {
                 if (failure != null) {
-                    open.close();
+                    Channels.close(open);
                 }
-            });
+            }));
             var http = new DefaultFullHttpRequest(
                     HttpVersion.HTTP_1_1, HttpMethod.POST, request.path(), Unpooled.wrappedBuffer(request.json()));
             http.headers()
@@ -212,7 +214,7 @@ public final class HttpsTransport implements WebhookTransport {
                     .set("Content-Type", "application/json")
                     .set("Accept", "application/json, */*")
                     .setInt("Content-Length", request.json().length);
-            open.writeAndFlush(http);
+            Channels.logFailure(open.writeAndFlush(http));
         }
 
         @Override
@@ -222,7 +224,7 @@ public final class HttpsTransport implements WebhookTransport {
             if (isSuccess && !response.isDone() && HttpUtil.isKeepAlive(http) && idle.size() < CALLS_MAX) {
                 idle.add(this);
             } else {
-                context.executor().execute(context::close);
+                context.executor().execute(() -> Channels.close(context));
             }
             if (isSuccess) {
                 response.complete(ByteBufUtil.getBytes(http.content()));
@@ -245,7 +247,7 @@ public final class HttpsTransport implements WebhookTransport {
             } else if (retry == null) {
                 response.completeExceptionally(new IOException(describe(cause)));
             }
-            context.close();
+            Channels.close(context);
         }
 
         private static String describe(Throwable cause) {
@@ -262,7 +264,7 @@ public final class HttpsTransport implements WebhookTransport {
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof IdleStateEvent) {
                 idle.remove(this);
-                context.close();
+                Channels.close(context);
             }
         }
 

@@ -3,6 +3,7 @@ package io.althing.feature.messaging.service;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.error.RequestErrors;
 import io.althing.store.command.Command;
@@ -20,10 +21,13 @@ public final class ConsumerLease implements AutoCloseable {
 
     private final ConnectedConsumers consumers;
     private final Member member;
+
     @GuardedBy("this")
     private @Nullable CompletableFuture<Long> current;
+
     @GuardedBy("this")
     private long currentId;
+
     @GuardedBy("this")
     private boolean isClosed;
 
@@ -41,6 +45,7 @@ public final class ConsumerLease implements AutoCloseable {
         return current;
     }
 
+    @GuardedBy("this")
     private CompletableFuture<Long> grant() {
         long id = member.randomId();
         currentId = id;
@@ -92,7 +97,7 @@ public final class ConsumerLease implements AutoCloseable {
     public synchronized void close() {
         leave();
         if (current != null) {
-            current.thenAccept(this::revoke);
+            Background.logFailure(current.thenAccept(this::revoke));
         }
     }
 }

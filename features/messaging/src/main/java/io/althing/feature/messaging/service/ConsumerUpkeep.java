@@ -1,6 +1,7 @@
 package io.althing.feature.messaging.service;
 
 import io.althing.feature.messaging.service.ConnectedConsumers.GiveBack;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -33,18 +34,19 @@ public final class ConsumerUpkeep implements Controller {
                 .gather(Gatherers.windowFixed(LEASES_PER_RENEWAL_MAX))
                 .forEach(this::renew);
         while (consumers.giveBacks.poll() instanceof GiveBack(var caller, var request)) {
-            context.schedule(GIVE_BACK_MILLIS, () -> consumers.giveBack(caller, request));
+            context.schedule(GIVE_BACK_MILLIS, () -> Background.logFailure(consumers.giveBack(caller, request)));
         }
         return Controller.next(RENEWAL_MILLIS);
     }
 
     private void renew(List<Long> ids) {
-        context.<List<Long>>ask(reply -> context.member().keepAlive(ids, reply)).thenAccept(ttlSeconds -> {
-            for (int i = 0; i < ids.size(); i++) {
-                if (ttlSeconds.get(i) == 0 && consumers.leases.get(ids.get(i)) instanceof ConsumerLease lease) {
-                    lease.lost(ids.get(i));
-                }
-            }
-        });
+        Background.logFailure(context.<List<Long>>ask(reply -> context.member().keepAlive(ids, reply))
+                .thenAccept(ttlSeconds -> {
+                    for (int i = 0; i < ids.size(); i++) {
+                        if (ttlSeconds.get(i) == 0 && consumers.leases.get(ids.get(i)) instanceof ConsumerLease lease) {
+                            lease.lost(ids.get(i));
+                        }
+                    }
+                }));
     }
 }

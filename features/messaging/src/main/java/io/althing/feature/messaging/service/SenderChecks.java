@@ -7,6 +7,7 @@ import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.MessagingRequest;
 import io.althing.feature.messaging.state.model.DueChecks;
 import io.althing.feature.messaging.state.model.PreparedMessage;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import java.util.List;
@@ -73,8 +74,8 @@ public final class SenderChecks implements Controller {
             if (choose(producers, prepared) instanceof Producer asked) {
                 // This is refused if another member asks.
                 var take = new MessagingOperation.TakeCheck(prepared.id(), prepared.checks());
-                context.write(MessagingModule.MACHINE, MessagingRequest.of(take))
-                        .thenRun(() -> asked.ask(prepared));
+                Background.logFailure(context.write(MessagingModule.MACHINE, MessagingRequest.of(take))
+                        .thenRun(() -> asked.ask(prepared)));
             }
         }
     }

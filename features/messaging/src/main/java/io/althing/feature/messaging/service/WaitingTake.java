@@ -7,6 +7,7 @@ import io.althing.feature.messaging.state.MessagingResponse.Taken;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
@@ -61,13 +62,13 @@ final class WaitingTake {
 
     /// @param waitMillis 0 not to wait
     CompletableFuture<@Nullable Delivery> start(long waitMillis, CompletableFuture<?> abandoned) {
-        access.send(caller, Taken.class, take).whenComplete((taken, failure) -> {
+        Background.logFailure(access.send(caller, Taken.class, take).whenComplete((taken, failure) -> {
             if (failure != null) {
                 var error = RequestErrors.of(failure);
                 call.onError(error);
                 if (error.kind() == ErrorKind.UNAVAILABLE && !error.isNotExecuted()) {
                     // It may have been executed, or will be.
-                    access.send(caller, stopWaiting());
+                    Background.logFailure(access.send(caller, stopWaiting()));
                     access.consumers().giveBackLater(caller, stopWaiting());
                 }
             } else if (taken.delivery() != null || waitMillis <= 0) {
@@ -75,7 +76,7 @@ final class WaitingTake {
             } else {
                 await(waitMillis, abandoned);
             }
-        });
+        }));
         return result;
     }
 
@@ -92,14 +93,14 @@ final class WaitingTake {
                 this::outcome,
                 this::receive);
         call.setTimeout(waitMillis, this::stop);
-        abandoned.whenComplete((_, _) -> stop());
+        Background.logFailure(abandoned.whenComplete((_, _) -> stop()));
         // The member stops, or the call failed: the messages that may have come are for others.
         // The caller may have lost the permission to give them back.
-        result.whenComplete((_, failure) -> {
+        Background.logFailure(result.whenComplete((_, failure) -> {
             if (failure != null) {
-                access.consumers().giveBack(ControllerContext.MEMBER, stopWaiting());
+                Background.logFailure(access.consumers().giveBack(ControllerContext.MEMBER, stopWaiting()));
             }
-        });
+        }));
     }
 
     /// What became of the request.
@@ -121,13 +122,13 @@ final class WaitingTake {
     /// Ends the wait. What came in the last moment is given back.
     private void stop() {
         if (!call.isOver() && isDecided.compareAndSet(false, true)) {
-            access.send(caller, stopWaiting()).whenComplete((_, failure) -> {
+            Background.logFailure(access.send(caller, stopWaiting()).whenComplete((_, failure) -> {
                 if (failure == null) {
                     call.onNext(Optional.empty());
                 } else {
                     call.onError(RequestErrors.of(failure));
                 }
-            });
+            }));
         }
     }
 }

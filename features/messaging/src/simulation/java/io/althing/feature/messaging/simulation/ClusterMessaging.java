@@ -120,6 +120,7 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
                                 : null));
     }
 
+    @SuppressWarnings("UnnecessaryMethodReference") // The method reference adapts the nullness of the argument.
     private void write(
             int client, Optional<SimMember> through, Command command, Consumer<@Nullable RecordedCall> then) {
         if (through.isEmpty()

@@ -7,6 +7,7 @@ import io.althing.feature.messaging.state.MessagingOperation;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.model.Topic;
 import io.althing.feature.messaging.state.model.TopicType;
+import io.althing.platform.concurrent.Background;
 import io.althing.simulation.check.Checks;
 import io.althing.simulation.cluster.SimCluster;
 import io.althing.simulation.cluster.SimMember;
@@ -92,7 +93,10 @@ final class IdleConsumers {
     }
 
     private void withLease(Connection connection, LongConsumer then) {
-        ifOpen(connection, () -> connection.lease.id().thenAccept(id -> scheduler.after(0, () -> then.accept(id))));
+        ifOpen(
+                connection,
+                () -> Background.logFailure(
+                        connection.lease.id().thenAccept(id -> scheduler.after(0, () -> then.accept(id)))));
     }
 
     private static void ifOpen(Connection connection, Runnable task) {
@@ -120,7 +124,7 @@ final class IdleConsumers {
         if (random.nextInt(4) == 0) {
             consumers.giveBackLater(Caller.ANONYMOUS, stop);
         } else {
-            consumers.giveBack(Caller.ANONYMOUS, stop);
+            Background.logFailure(consumers.giveBack(Caller.ANONYMOUS, stop));
         }
     }
 

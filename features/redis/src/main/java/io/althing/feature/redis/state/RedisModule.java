@@ -80,7 +80,7 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
         long replyBytes = 0;
         for (var command : operation.commands()) {
             replies.add(execution.run(command));
-            long bytes = replies.getLast().sizeBytes();
+            long bytes = RedisReply.sizeOf(replies.getLast());
             replyBytes += bytes;
             RedisDatabase.requireAtMost(replyBytes, REPLY_BYTES_MAX, "bytes in a reply");
             // Each member keeps the replies to all operations of a log entry until it has applied the last one.

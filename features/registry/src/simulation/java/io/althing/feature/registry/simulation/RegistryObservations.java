@@ -12,7 +12,9 @@ public final class RegistryObservations {
     /// The name of an instance that is never registered: each request for it has an operation that fails.
     public static final String REFUSED = "refused";
 
+    @SuppressWarnings("IdentityHashMapUsage") // Comparing large bodies by content would be slow.
     private final Map<Command, RegistryRequest> requests = new IdentityHashMap<>();
+
     private final Map<Long, RecordedRenewals> leases = new TreeMap<>();
     private final Map<String, RecordedRenewals> checks = new TreeMap<>();
     private long clearedNanos = Long.MAX_VALUE;

@@ -11,6 +11,7 @@ import io.althing.feature.registry.state.datacenter.RegistryExport;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
 import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.cluster.SimScheduler;
 import java.io.IOException;
@@ -114,7 +115,7 @@ final class SimulatedDatacenter implements RemoteRegistries {
 
     private void await(long millis, Runnable respond) {
         var changed = new CompletableFuture<Boolean>();
-        changed.thenRun(respond);
+        Background.logFailure(changed.thenRun(respond));
         waiting.add(changed);
         scheduler.after(millis * MILLI, () -> changed.complete(false));
     }

@@ -19,6 +19,7 @@ import io.althing.feature.registry.state.model.InstanceState;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.feature.registry.state.model.Node;
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
 import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.cluster.SimMember;
 import io.althing.simulation.cluster.SimScheduler;
@@ -88,7 +89,7 @@ final class SimulatedTargets implements CheckProbes {
             registration.enable("", LABELS);
         }
         if (member.equals(context.cluster().members().getFirst())) {
-            registration.request();
+            Background.logFailure(registration.request());
         }
         return registration;
     }

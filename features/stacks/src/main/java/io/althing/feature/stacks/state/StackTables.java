@@ -124,6 +124,7 @@ public final class StackTables {
         }
     }
 
+    @SuppressWarnings("SameNameButDifferent") // Each record has its own Status.
     public record Run(
             String id,
             Status status,
@@ -145,6 +146,7 @@ public final class StackTables {
         }
     }
 
+    @SuppressWarnings("SameNameButDifferent") // Each record has its own Status.
     public record Step(
             String address,
             String action,
@@ -162,6 +164,7 @@ public final class StackTables {
         }
     }
 
+    @SuppressWarnings("SameNameButDifferent") // Each record has its own Status.
     public record Plan(
             Status status,
             String digest,

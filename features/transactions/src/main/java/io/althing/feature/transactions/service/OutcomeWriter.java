@@ -3,6 +3,7 @@ package io.althing.feature.transactions.service;
 import io.althing.feature.transactions.state.TransactionOperation.ReportCall;
 import io.althing.feature.transactions.state.TransactionRequest;
 import io.althing.feature.transactions.state.TransactionsModule;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
@@ -48,8 +49,8 @@ final class OutcomeWriter {
         }
         isWriting = true;
         var batch = takeBatch();
-        context.write(TransactionsModule.MACHINE, TransactionRequest.of(batch))
-                .whenComplete((_, failure) -> written(batch, failure));
+        Background.logFailure(context.write(TransactionsModule.MACHINE, TransactionRequest.of(batch))
+                .whenComplete((_, failure) -> written(batch, failure)));
     }
 
     /// Returns at least one report.

@@ -57,6 +57,7 @@ public final class ParticipantAddresses {
     /// Continues with an address that is allowed, on a thread that may wait.
     ///
     /// @param result fails if there is none, or if the next step throws an exception
+    @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
     public void find(String host, CompletableFuture<?> result, Next next) {
         if (lookups.size() >= LOOKUPS_MAX) {
             result.completeExceptionally(new IOException(

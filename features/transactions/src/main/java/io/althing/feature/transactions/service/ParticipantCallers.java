@@ -4,6 +4,7 @@ import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.node.metrics.Histogram;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import java.util.EnumMap;
@@ -48,12 +49,12 @@ public final class ParticipantCallers implements ParticipantCaller, MetricsSourc
         underWay.increment();
         long beginNanos = System.nanoTime();
         var call = start(due);
-        call.whenComplete((outcome, failure) -> {
+        Background.logFailure(call.whenComplete((outcome, failure) -> {
             underWay.decrement();
             Objects.requireNonNull(outcomes.get(failure == null ? outcome.kind() : CallOutcome.Kind.FAILED))
                     .increment();
             seconds.observe(System.nanoTime() - beginNanos);
-        });
+        }));
         return call;
     }
 

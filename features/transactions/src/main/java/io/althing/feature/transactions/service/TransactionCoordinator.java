@@ -8,6 +8,7 @@ import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.node.environment.Cancellable;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -89,18 +90,21 @@ public final class TransactionCoordinator implements Controller {
                 isMoreDue ? 0 : Controller.until(Math.min(work.nextMillis(), rates.nextMillis()), nowMillis));
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
     private void call(DueCall due) {
         int timeoutMillis = due.call().timeoutMillis();
         CompletableFuture<CallOutcome> call = participants.call(due);
         unanswered.add(call);
         Cancellable timeout = context.schedule(
                 timeoutMillis, () -> call.complete(CallOutcomes.failed("no response within " + timeoutMillis + " ms")));
-        context.await(call).exceptionally(CallOutcomes::failed).thenAccept(outcome -> {
-            timeout.cancel();
-            unanswered.remove(call);
-            reports.add(new TransactionOperation.ReportCall(
-                    due.transaction(), due.branch(), due.direction(), due.attempt(), outcome));
-        });
+        Background.logFailure(context.await(call)
+                .exceptionally(CallOutcomes::failed)
+                .thenAccept(outcome -> {
+                    timeout.cancel();
+                    unanswered.remove(call);
+                    reports.add(new TransactionOperation.ReportCall(
+                            due.transaction(), due.branch(), due.direction(), due.attempt(), outcome));
+                }));
     }
 
     @Override

@@ -87,7 +87,7 @@ public final class ReplicatedDecision {
         this.members = new ClusterTransactions(scheduler, cluster, recorder, 0);
         this.participants = members.workload.participants;
         cluster.addProvider(new SimMember.Provider() {
-            /// No call leaves the first leader before it fails.
+            // No call leaves the first leader before it fails.
             @Override
             public <T> @Nullable T provide(Class<T> type, SimMember member) {
                 ParticipantCaller silent = _ -> new CompletableFuture<>();

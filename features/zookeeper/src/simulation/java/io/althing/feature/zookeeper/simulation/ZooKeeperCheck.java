@@ -188,6 +188,7 @@ public final class ZooKeeperCheck {
         return times;
     }
 
+    @SuppressWarnings("ModifyCollectionInEnhancedForLoop") // The collection is concurrent.
     private ZooKeeperModel unknownCause(
             long revision,
             long zxid,

@@ -65,7 +65,9 @@ public final class ZooKeeperObservations {
         }
     }
 
+    @SuppressWarnings("IdentityHashMapUsage") // Comparing large bodies by content would be slow.
     private final Map<Command, ZooKeeperRequest> requests = new IdentityHashMap<>();
+
     private final List<ObservedNode> nodes = new ArrayList<>();
     private final List<RecordedWatch> watches = new ArrayList<>();
     private final Map<Long, RecordedSession> sessions = new TreeMap<>();

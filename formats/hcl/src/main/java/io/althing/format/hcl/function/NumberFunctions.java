@@ -76,8 +76,8 @@ final class NumberFunctions {
         String digits = (base <= 36 ? text.toLowerCase(Locale.ROOT) : text).replaceFirst("^[-+]", "");
         Given.require(!digits.isEmpty(), "the string has no digits");
         BigInteger number = BigInteger.ZERO;
-        for (char c : digits.toCharArray()) {
-            int digit = DIGITS.indexOf(c);
+        for (int i = 0; i < digits.length(); i++) {
+            int digit = DIGITS.indexOf(digits.charAt(i));
             Given.require(digit >= 0 && digit < base, "the string is not a whole number in base " + base);
             number = number.multiply(BigInteger.valueOf(base)).add(BigInteger.valueOf(digit));
         }

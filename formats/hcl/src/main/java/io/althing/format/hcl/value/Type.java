@@ -6,6 +6,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /// The type of a value, or a constraint on it. `toString` gives the type as a `.tf` file has it.
+// Only these constants initialize Primitive: other code must not name its fields.
+@SuppressWarnings("ClassInitializationDeadlock")
 public sealed interface Type {
     Type STRING = Primitive.STRING;
     Type NUMBER = Primitive.NUMBER;

@@ -60,6 +60,7 @@ public final class PortPool {
         return ports;
     }
 
+    @GuardedBy("this")
     private int take(int preferred, Collection<Integer> taken) throws IOException {
         if (preferred >= first && preferred < first + count && !taken.contains(preferred) && isFree(preferred)) {
             return preferred;
@@ -74,6 +75,7 @@ public final class PortPool {
                 + " is free: give the agent a larger range with --pod-ports");
     }
 
+    @GuardedBy("this")
     private boolean isFree(int port) {
         if (assigned.contains(port)) {
             return false;

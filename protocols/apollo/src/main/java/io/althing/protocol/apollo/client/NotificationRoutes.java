@@ -9,6 +9,7 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
@@ -116,12 +117,12 @@ public final class NotificationRoutes {
         }
 
         void begin() {
-            response.whenComplete((_, _) -> {
+            Background.logFailure(response.whenComplete((_, _) -> {
                 if (response.isCancelled()) {
                     call.cancel();
                 }
-            });
-            access.list(caller, this::read).whenComplete((state, error) -> {
+            }));
+            Background.logFailure(access.list(caller, this::read).whenComplete((state, error) -> {
                 if (error != null) {
                     call.onError(error);
                 } else if (state.changes().isEmpty()) {
@@ -130,7 +131,7 @@ public final class NotificationRoutes {
                 } else {
                     call.onNext(state.changes());
                 }
-            });
+            }));
         }
 
         /// A client still hears of its other namespaces if it may not read one of them.
@@ -176,11 +177,11 @@ public final class NotificationRoutes {
             if (interests.size() == 1) {
                 call.onNext(List.of(interest.notification(revision)));
             } else {
-                access.list(caller, this::read)
+                Background.logFailure(access.list(caller, this::read)
                         .whenComplete((state, error) -> call.onNext(
                                 error == null && !state.changes().isEmpty()
                                         ? state.changes()
-                                        : List.of(interest.notification(revision))));
+                                        : List.of(interest.notification(revision)))));
             }
         }
 

@@ -1,5 +1,6 @@
 package io.althing.protocol.apollo.http;
 
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.endpoint.ResponseBodies;
@@ -78,8 +79,8 @@ public final class ApolloApi {
         var response = result;
         String counted = api;
         exchange.onDisconnect(() -> response.cancel(false));
-        response.whenComplete(
-                (value, error) -> respond(exchange, counted, error == null ? value : errorOf(exchange, error)));
+        Background.logFailure(response.whenComplete(
+                (value, error) -> respond(exchange, counted, error == null ? value : errorOf(exchange, error))));
     }
 
     private void respond(HttpExchange exchange, String api, ApolloResponse response) {

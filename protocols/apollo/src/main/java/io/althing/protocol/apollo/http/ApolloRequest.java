@@ -71,6 +71,7 @@ public record ApolloRequest(
 
     /// @return null for an empty text
     /// @throws RequestException if it is no JSON of this type
+    @SuppressWarnings("TypeParameterUnusedInFormals") // The caller chooses the type.
     public static <T> @Nullable T parse(String json, Type type) {
         new Expansion().countJson(json);
         try {

@@ -2,6 +2,7 @@ package io.althing.protocol.consul.http;
 
 import com.google.gson.JsonElement;
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.permission.RouteAccess;
@@ -258,14 +259,14 @@ public final class ApiCall {
     }
 
     private void read(Consistency consistency, Runnable part) {
-        environment
+        Background.logFailure(environment
                 .context()
                 .access(registry.stateMachine())
                 .read(caller, ReadPermissions.FILTERED, consistency, _ -> {
                     attempt(part);
                     return true;
                 })
-                .whenComplete((_, failure) -> fail(failure));
+                .whenComplete((_, failure) -> fail(failure)));
     }
 
     /// Responds with the error of a read, if there is one.

@@ -1,6 +1,7 @@
 package io.althing.protocol.consul.http;
 
 import io.althing.feature.registry.state.datacenter.RegistryLocation;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
 import io.althing.platform.permission.RouteAccess;
@@ -73,9 +74,9 @@ public final class ConsulApi {
             respond(exchange, request, match.route(), registry, disconnection);
         } else {
             // A new cluster accepts requests to its state machines after two or three seconds.
-            ready.thenRunAsync(
+            Background.logFailure(ready.thenRunAsync(
                     () -> respond(exchange, request, match.route(), registry, disconnection),
-                    environment.context().watchExecutor());
+                    environment.context().watchExecutor()));
         }
     }
 

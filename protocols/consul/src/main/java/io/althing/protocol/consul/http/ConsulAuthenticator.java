@@ -8,6 +8,7 @@ import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.ClientAuthentication;
 import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
@@ -39,14 +40,14 @@ public final class ConsulAuthenticator {
             ClientConnection client,
             Consumer<Caller> then,
             Consumer<ApiException> refused) {
-        identify(access, token.equals(AclToken.ANONYMOUS_SECRET) ? "" : token, client)
+        Background.logFailure(identify(access, token.equals(AclToken.ANONYMOUS_SECRET) ? "" : token, client)
                 .whenComplete((caller, error) -> {
                     if (error == null) {
                         then.accept(caller);
                     } else {
                         refused.accept(errorOf(error, token));
                     }
-                });
+                }));
     }
 
     private CompletableFuture<Caller> identify(RouteAccess access, String token, ClientConnection client) {

@@ -2,6 +2,7 @@ package io.althing.protocol.consul.http;
 
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Consistency;
@@ -62,9 +63,10 @@ public final class QueryRunner {
             // A copy of another registry needs no leader here.
             boolean isStale = options.isStale() || call.registry().isCopy();
             var consistency = isStale ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE;
-            state.read(call.caller(), ReadPermissions.FILTERED, consistency, keys -> result(keys, false))
-                    .thenAccept(news -> news.ifPresentOrElse(call::respond, this::await))
-                    .whenComplete((_, failure) -> call.fail(failure));
+            Background.logFailure(
+                    state.read(call.caller(), ReadPermissions.FILTERED, consistency, keys -> result(keys, false))
+                            .thenAccept(news -> news.ifPresentOrElse(call::respond, this::await))
+                            .whenComplete((_, failure) -> call.fail(failure)));
         }
 
         /// Returns nothing if the client has the current result, unless its wait is over.
@@ -123,14 +125,15 @@ public final class QueryRunner {
         }
 
         private void finish(WaitingCall<ApiResponse> waiting, ReadPermission permission) {
-            state.read(call.caller(), permission, Consistency.SERIALIZABLE, keys -> result(keys, true))
+            Background.logFailure(state.read(
+                            call.caller(), permission, Consistency.SERIALIZABLE, keys -> result(keys, true))
                     .whenComplete((last, failure) -> {
                         if (failure == null) {
                             last.ifPresent(waiting::onNext);
                         } else {
                             waiting.onError(failure);
                         }
-                    });
+                    }));
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.althing.protocol.consul.http;
 
 import io.althing.platform.Datacenters;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.store.command.MemoryBudget;
 import io.althing.store.data.Bytes;
@@ -96,7 +97,7 @@ final class RequestForwarder implements AutoCloseable {
         var memoryOfBody = memory.received();
         var response = client.sendAsync(request, _ -> memoryOfBody);
         disconnection.then(() -> response.cancel(true));
-        response.whenComplete((received, failure) -> {
+        Background.logFailure(response.whenComplete((received, failure) -> {
             memoryOfBody.close();
             var refusal = memoryOfBody.refusal();
             if (refusal != null) {
@@ -107,7 +108,7 @@ final class RequestForwarder implements AutoCloseable {
                 LOG.log(System.Logger.Level.WARNING, "event=consul_forward_failed url={0} cause={1}", url, failure);
                 exchange.respond(500, "rpc error making call: " + url + " did not respond");
             }
-        });
+        }));
     }
 
     private HttpRequest request(FullHttpRequest http, Bytes body) {

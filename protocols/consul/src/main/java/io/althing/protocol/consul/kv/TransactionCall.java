@@ -162,7 +162,7 @@ final class TransactionCall {
 
     private void writeWithout(int change) {
         changes.remove(change);
-        changePositions.remove(change);
+        changePositions.remove(/* index */ change);
         if (changes.isEmpty() && onKeys.isEmpty()) {
             respond();
         } else {

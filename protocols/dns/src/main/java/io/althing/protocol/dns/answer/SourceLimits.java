@@ -26,6 +26,7 @@ public final class SourceLimits {
     /// Guarded by this, as is [#beginNanos].
     @GuardedBy("this")
     private final int[] counters = new int[COUNTERS];
+
     @GuardedBy("this")
     private long beginNanos;
 

@@ -5,7 +5,6 @@ import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumValueDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
@@ -39,7 +38,12 @@ final class EtcdDescriptors {
         fields(extended, "AuthUserChangePasswordRequest", text("hashedPassword", 3));
         add(extended, "UserAddOptions", flag("no_password", 1));
         add(extended, "AuthStatusRequest");
-        add(extended, "AuthStatusResponse", header(), flag("enabled", 2), field("authRevision", 3, Type.TYPE_UINT64));
+        add(
+                extended,
+                "AuthStatusResponse",
+                header(),
+                flag("enabled", 2),
+                field("authRevision", 3, FieldDescriptorProto.Type.TYPE_UINT64));
         add(extended, "LeaseLeasesRequest");
         add(extended, "LeaseStatus", number("ID", 1));
         add(
@@ -119,7 +123,7 @@ final class EtcdDescriptors {
         }
     }
 
-    private static FieldDescriptorProto.Builder field(String name, int number, Type type) {
+    private static FieldDescriptorProto.Builder field(String name, int number, FieldDescriptorProto.Type type) {
         return FieldDescriptorProto.newBuilder()
                 .setName(name)
                 .setNumber(number)
@@ -128,19 +132,19 @@ final class EtcdDescriptors {
     }
 
     private static FieldDescriptorProto.Builder number(String name, int number) {
-        return field(name, number, Type.TYPE_INT64);
+        return field(name, number, FieldDescriptorProto.Type.TYPE_INT64);
     }
 
     private static FieldDescriptorProto.Builder flag(String name, int number) {
-        return field(name, number, Type.TYPE_BOOL);
+        return field(name, number, FieldDescriptorProto.Type.TYPE_BOOL);
     }
 
     private static FieldDescriptorProto.Builder text(String name, int number) {
-        return field(name, number, Type.TYPE_STRING);
+        return field(name, number, FieldDescriptorProto.Type.TYPE_STRING);
     }
 
     private static FieldDescriptorProto.Builder message(String name, int number, String type) {
-        return field(name, number, Type.TYPE_MESSAGE).setTypeName(PACKAGE + type);
+        return field(name, number, FieldDescriptorProto.Type.TYPE_MESSAGE).setTypeName(PACKAGE + type);
     }
 
     private static FieldDescriptorProto.Builder header() {

@@ -87,6 +87,7 @@ final class EtcdLockQueue {
     }
 
     /// Reads the whole queue from this member's state. The caller holds the lock.
+    @GuardedBy("this")
     private void reload(Notifications notifications) {
         CommandResult.Range range = member.store().rangeWithoutValues(keys);
         order.replace(range.pairs());
@@ -120,6 +121,7 @@ final class EtcdLockQueue {
         notifications.deliver();
     }
 
+    @GuardedBy("this")
     private void onEvents(KeyEvent event, Notifications notifications) {
         KeyValue pair = event.pair();
         long createRevision = order.createRevision(pair.key());
@@ -140,6 +142,7 @@ final class EtcdLockQueue {
     }
 
     /// Removes the waiters of a deleted key.
+    @GuardedBy("this")
     private void removeWaiters(long createRevision, Bytes key, Notifications notifications) {
         List<Waiter> waiters = waiting.getOrDefault(createRevision, List.of());
         for (Waiter waiter : List.copyOf(waiters)) {
@@ -150,6 +153,7 @@ final class EtcdLockQueue {
         }
     }
 
+    @GuardedBy("this")
     private void addHead(Notifications notifications) {
         KeyValue head = order.head();
         if (head == null) {
@@ -165,6 +169,7 @@ final class EtcdLockQueue {
         }
     }
 
+    @GuardedBy("this")
     private void unsubscribe() {
         if (subscription != null) {
             subscription.close();

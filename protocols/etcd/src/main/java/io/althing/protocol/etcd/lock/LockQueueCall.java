@@ -58,6 +58,7 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
 
     @GuardedBy("this")
     private @Nullable QueueEntry entry;
+
     @GuardedBy("this")
     private boolean isCancelled;
 

@@ -53,6 +53,7 @@ final class LockWatch implements ObjectWatch, ChangeFeed.Listener {
     // Guarded by this. The oldest change comes first.
     @GuardedBy("this")
     private final SequencedMap<ResourceId, Pending> changes = new LinkedHashMap<>();
+
     @GuardedBy("this")
     private long seenRevision;
 

@@ -80,6 +80,6 @@ public final class BodyReader {
         };
         return body.length <= SMALL_BYTES && !mayHaveAliases
                 ? counted.get()
-                : queue.submit(call.user().caller(), body.length, counted::get).join();
+                : queue.submit(call.user().caller(), body.length, counted).join();
     }
 }

@@ -1,6 +1,7 @@
 package io.althing.protocol.kubernetes.http;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpStream;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.platform.metrics.PrometheusText;
@@ -42,6 +43,7 @@ public final class CallsInProgress {
 
     @GuardedBy("this")
     private final Map<String, Integer> byUser = new HashMap<>();
+
     @GuardedBy("this")
     private int count;
 
@@ -110,7 +112,7 @@ public final class CallsInProgress {
 
     void endAtStop(HttpStream stream, Runnable finish) {
         streams.put(stream, finish);
-        stream.closed().thenRun(() -> streams.remove(stream));
+        Background.logFailure(stream.closed().thenRun(() -> streams.remove(stream)));
         if (isDraining) {
             stream.end();
         }

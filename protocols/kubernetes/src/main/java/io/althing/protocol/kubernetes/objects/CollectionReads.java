@@ -11,6 +11,7 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.rbac.AccessRequest;
 import io.althing.feature.kubernetes.rbac.Authorization;
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpStream;
 import io.althing.protocol.kubernetes.http.KubernetesCall;
 import io.althing.protocol.kubernetes.http.ResourcePath;
@@ -141,7 +142,7 @@ public final class CollectionReads {
                 isStopping = true;
                 wakeUps.release();
             });
-            stream.closed().thenRun(wakeUps::release);
+            Background.logFailure(stream.closed().thenRun(wakeUps::release));
         }
 
         void run(long endNanos) {
@@ -190,7 +191,7 @@ public final class CollectionReads {
 
         private CompletableFuture<List<ObjectWatch.Event>> ask() {
             CompletableFuture<List<ObjectWatch.Event>> next = watch.next();
-            next.whenComplete((_, _) -> wakeUps.release());
+            Background.logFailure(next.whenComplete((_, _) -> wakeUps.release()));
             return next;
         }
 

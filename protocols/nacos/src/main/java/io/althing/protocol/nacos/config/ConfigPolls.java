@@ -4,6 +4,7 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.read.Subscription;
@@ -59,7 +60,7 @@ public final class ConfigPolls {
         }
         var result = new CompletableFuture<T>();
         WaitingCall<List<String>> call = context.waitingCalls().of(observer(result, response), metrics, () -> {});
-        result.whenComplete((_, _) -> call.cancel());
+        Background.logFailure(result.whenComplete((_, _) -> call.cancel()));
         List<CompletableFuture<Compared>> reads = new ArrayList<>();
         // One read confirms that this member is up to date. The others need no message to the leader.
         var first = compare(caller, client, readable.getFirst(), true);

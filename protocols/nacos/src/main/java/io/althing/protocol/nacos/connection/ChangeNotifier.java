@@ -14,8 +14,10 @@ public final class ChangeNotifier {
     private final Connection connection;
     private final Executor executor;
     private final Supplier<ServerRequest> request;
+
     @GuardedBy("this")
     private boolean isDue;
+
     @GuardedBy("this")
     private boolean isUnderWay;
 

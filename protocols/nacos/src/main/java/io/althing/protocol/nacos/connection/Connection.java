@@ -30,6 +30,7 @@ public final class Connection {
     private final String id;
     private final String certificateUser;
     private final ScheduledExecutorService timers;
+
     @GuardedBy("this")
     private final List<Runnable> atEnd = new ArrayList<>();
 
@@ -42,12 +43,16 @@ public final class Connection {
 
     @GuardedBy("this")
     private Description description = Description.NONE;
+
     @GuardedBy("this")
     private @Nullable StreamObserver<Payload> stream;
+
     @GuardedBy("this")
     private long lastRequest;
+
     @GuardedBy("this")
     private boolean isOver;
+
     private volatile long heardNanos = System.nanoTime();
 
     /// What a client says of itself.

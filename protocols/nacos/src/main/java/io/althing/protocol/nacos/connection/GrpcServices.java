@@ -13,6 +13,7 @@ import com.alibaba.nacos.api.remote.response.Response;
 import com.alibaba.nacos.api.remote.response.ServerCheckResponse;
 import io.althing.node.Member;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ResponseBudget;
@@ -122,7 +123,8 @@ public final class GrpcServices {
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is stopping"));
         } else if (payload.type().equals(ServerCheckRequest.class.getSimpleName())) {
             // Clients begin with this request, and wait for its response.
-            modulesReady.thenRun(() -> respond(call, new ServerCheckResponse(connection.id(), true)));
+            Background.logFailure(
+                    modulesReady.thenRun(() -> respond(call, new ServerCheckResponse(connection.id(), true))));
         } else if (!connection.isOpen()) {
             respond(call, ErrorResponse.build(NacosException.UN_REGISTER, "the connection is not set up"));
         } else if (payload.type().equals(HealthCheckRequest.class.getSimpleName())) {
@@ -158,9 +160,9 @@ public final class GrpcServices {
         } catch (RuntimeException e) {
             result = CompletableFuture.failedFuture(e);
         }
-        result.thenApply(Messages::payload)
+        Background.logFailure(result.thenApply(Messages::payload)
                 .whenComplete((response, failure) -> UnaryResponses.complete(
-                        call, failure == null ? reserved(response, memory, handler) : failed(handler, failure)));
+                        call, failure == null ? reserved(response, memory, handler) : failed(handler, failure))));
     }
 
     /// The response, or an error if clients have not received too many large responses yet.

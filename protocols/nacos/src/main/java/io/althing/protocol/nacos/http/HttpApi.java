@@ -2,6 +2,7 @@ package io.althing.protocol.nacos.http;
 
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRouter;
@@ -63,7 +64,7 @@ public final class HttpApi {
             answer = router.find(call.method(), call.path()) instanceof HttpRouter.Found<NacosRoute> match
                     ? caller(match.route(), call).thenCompose(caller -> {
                         var result = match.route().handler().apply(call, caller);
-                        disconnected.thenRun(() -> result.cancel(false));
+                        Background.logFailure(disconnected.thenRun(() -> result.cancel(false)));
                         return result;
                     })
                     : CompletableFuture.completedFuture(NacosHttpResponse.text(
@@ -72,10 +73,10 @@ public final class HttpApi {
         } catch (RuntimeException e) {
             answer = CompletableFuture.failedFuture(e);
         }
-        answer.thenApply(each -> each.toHttp(bodies))
+        Background.logFailure(answer.thenApply(each -> each.toHttp(bodies))
                 .exceptionally(error ->
                         NacosHttpResponse.failure(NacosError.of(error), isPlain).toHttp(bodies))
-                .thenAccept(exchange::respond);
+                .thenAccept(exchange::respond));
     }
 
     private CompletableFuture<Caller> caller(NacosRoute route, NacosHttpRequest call) {

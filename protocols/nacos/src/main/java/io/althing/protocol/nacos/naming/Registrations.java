@@ -9,6 +9,7 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.node.Member;
 import io.althing.node.Outcome;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.ReadPermission;
 import io.althing.protocol.nacos.connection.Connection;
@@ -80,8 +81,10 @@ final class Registrations implements AutoCloseable {
     private static final class Registrant {
         @GuardedBy("this")
         private final Map<ServiceId, Registered> services = new HashMap<>();
+
         @GuardedBy("this")
         private long changes;
+
         @GuardedBy("this")
         private @Nullable CompletableFuture<Long> lease;
 
@@ -232,7 +235,7 @@ final class Registrations implements AutoCloseable {
         }
         long lease = registrant.grantedLease();
         try {
-            context.timers().schedule(() -> lose(lease), GRACE_SECONDS, TimeUnit.SECONDS);
+            Background.schedule(context.timers(), () -> lose(lease), GRACE_SECONDS, TimeUnit.SECONDS);
         } catch (RejectedExecutionException _) {
             // The member stops. The lease expires by itself.
         }

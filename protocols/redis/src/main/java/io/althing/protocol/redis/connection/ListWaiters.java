@@ -5,6 +5,7 @@ import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.data.RedisKey;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.read.ChangeFeed;
 import io.althing.store.StoreView;
 import io.althing.store.watch.KeyEvent;
@@ -44,10 +45,11 @@ final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
                     store.revision() + 1,
                     this);
         }
-        push.thenRun(() -> remove(lists, push));
+        Background.logFailure(push.thenRun(() -> remove(lists, push)));
         return push;
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are compared by identity.
     private synchronized void remove(List<RedisKey> lists, CompletableFuture<Boolean> push) {
         for (RedisKey list : lists) {
             waiters.computeIfPresent(list, (_, all) -> all.remove(push) && all.isEmpty() ? null : all);

@@ -1,7 +1,10 @@
 package io.althing.protocol.redis.connection;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.althing.feature.redis.state.command.RedisWords;
 import io.althing.feature.redis.state.reply.RedisReply;
+import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.error.RequestErrors;
@@ -207,14 +210,14 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
 
     private <T> void await(CompletableFuture<T> future, Consumer<T> then) {
         isBusy = true;
-        future.whenComplete((result, failure) -> execute(() -> {
+        Background.logFailure(future.whenComplete((result, failure) -> execute(() -> {
             if (failure != null) {
                 throw RequestErrors.of(failure);
             }
             isBusy = false;
             then.accept(result);
             advance();
-        }));
+        })));
     }
 
     /// Runs a task on the event loop. An exception closes the connection. Any thread.
@@ -225,7 +228,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
                     task.run();
                 } catch (RuntimeException e) {
                     channel.pipeline().fireExceptionCaught(e);
-                    channel.close();
+                    Channels.close(channel);
                 }
             });
         } catch (RejectedExecutionException _) {
@@ -233,8 +236,9 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    @CanIgnoreReturnValue
     Future<?> schedule(Runnable task, long delayNanos) {
-        return channel.eventLoop().schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        return Background.schedule(channel.eventLoop(), task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private RespEncoder encoder() {
@@ -248,7 +252,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         ByteBuf full = output;
         output = null;
         if (full != null) {
-            channel.writeAndFlush(full, channel.voidPromise());
+            Channels.logFailure(channel.writeAndFlush(full, channel.voidPromise()));
         }
     }
 
@@ -279,7 +283,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     void dropSubscriber() {
         if (channel.isActive()) {
             environment.droppedSubscribers.increment();
-            channel.close();
+            Channels.close(channel);
         }
     }
 
@@ -302,7 +306,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     void checkRights() {
         execute(() -> {
             if (!session.isStillAllowed()) {
-                channel.close();
+                Channels.close(channel);
             }
         });
     }

@@ -4,6 +4,8 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.althing.feature.messaging.service.ConsumerLease;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.node.WriteSource;
+import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.endpoint.TcpEndpoint;
 import io.althing.platform.grpc.ResponseBudget;
@@ -140,11 +142,11 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         ResponseBudget.Reservation memory = broker.context.responseBudget().open();
         WriteSource.run(
                 this,
-                () -> begin(request)
+                () -> Background.logFailure(begin(request)
                         .thenApply(reply -> reserved(reply, memory))
                         .exceptionally(RemotingResult::replyTo)
                         .thenAcceptAsync(reply -> respond(request, heldBytes, reply), channel.eventLoop())
-                        .whenComplete((_, _) -> memory.close()));
+                        .whenComplete((_, _) -> memory.close())));
         if (System.nanoTime() - startNanos > TURN_NANOS) {
             // A virtual thread keeps its processor until it waits, and all others share a few.
             LockSupport.parkNanos(1);
@@ -205,13 +207,13 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
 
     /// Sends a request that has no response. Any thread.
     void tell(int code, Map<String, String> fields, Bytes body) {
-        channel.writeAndFlush(RemotingCodec.encode(RemotingFrame.oneWay(code, fields, body)));
+        Channels.logFailure(channel.writeAndFlush(RemotingCodec.encode(RemotingFrame.oneWay(code, fields, body))));
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof IdleStateEvent) {
-            context.close();
+            Channels.close(context);
         } else {
             context.fireUserEventTriggered(event);
         }
@@ -226,6 +228,6 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         waitingPulls.forEach(WaitingCall::cancel);
         groups.values().forEach(GroupSession::close);
         // The other consumers take over when the lease ends, and must find the last offsets.
-        lastCommit.whenComplete((_, _) -> lease.close());
+        Background.logFailure(lastCommit.whenComplete((_, _) -> lease.close()));
     }
 }

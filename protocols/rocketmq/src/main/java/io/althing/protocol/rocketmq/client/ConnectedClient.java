@@ -28,6 +28,7 @@ public final class ConnectedClient {
     private volatile ClientType type = ClientType.PUSH_CONSUMER;
     private volatile long heardNanos = System.nanoTime();
     private volatile boolean hasEnded;
+
     @GuardedBy("this")
     private boolean isComplete;
 

@@ -10,6 +10,7 @@ import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.StoredMessage;
 import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.waiting.WaitingCall;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.wire.CountedFailures;
@@ -64,7 +65,7 @@ public final class PullRequests {
 
         void start() {
             long waitMillis = Math.clamp(WireTimes.millis(request.getLongPollingTimeout()), 0, POLLING_MILLIS_MAX);
-            access.read(client.caller(), MessagingAccess.toRead(topic), this::page)
+            Background.logFailure(access.read(client.caller(), MessagingAccess.toRead(topic), this::page)
                     .whenComplete((page, failure) -> {
                         if (failure != null) {
                             waiting.onError(failure);
@@ -76,7 +77,7 @@ public final class PullRequests {
                                     topic, request.getMessageQueue().getId());
                             access.observe(waiting, client.caller(), topic, changes, this::page, this::receive);
                         }
-                    });
+                    }));
         }
 
         private void receive(Page page) {

@@ -12,6 +12,7 @@ import io.althing.feature.messaging.state.MessagingOperation.StopWaiting;
 import io.althing.feature.messaging.state.MessagingOperation.Take;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.feature.messaging.state.model.Delivery;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.grpc.ResponseBudget;
 import io.althing.protocol.rocketmq.client.ClientCall;
 import io.althing.protocol.rocketmq.client.ClientSessions;
@@ -99,11 +100,12 @@ public final class ReceiveRequests {
         call.setOnCancelHandler(() -> {
             memory.close();
             abandoned.complete(null);
-            taken.thenAccept(delivery -> {
+            Background.logFailure(taken.thenAccept(delivery -> {
                 if (delivery != null) {
-                    access.consumers().giveBack(client.caller(), new StopWaiting(topic, group, delivery.id()));
+                    Background.logFailure(
+                            access.consumers().giveBack(client.caller(), new StopWaiting(topic, group, delivery.id())));
                 }
-            });
+            }));
         });
         taken.thenAccept(delivery -> respond(request, delivery, memory, call)).exceptionally(failure -> {
             respond(failures.statusOf(failure), call);

@@ -9,6 +9,7 @@ import io.althing.feature.transactions.state.model.Branch;
 import io.althing.feature.transactions.state.model.CallKey;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -85,12 +86,12 @@ public final class CallsForLeader implements Controller {
         var key = new CallKey(due.transaction(), due.branch());
         underWay.add(key);
         var noResponse = CallOutcomes.failed("no response");
-        context.await(participants
+        Background.logFailure(context.await(participants
                         .call(due)
                         .completeOnTimeout(noResponse, due.call().timeoutMillis(), TimeUnit.MILLISECONDS))
                 // Failures too: operators need the reason, and the next attempt has to wait for its delay.
                 .thenCompose(outcome -> report(due, outcome))
-                .whenComplete((_, _) -> underWay.remove(key));
+                .whenComplete((_, _) -> underWay.remove(key)));
     }
 
     /// The log ignores the report of an earlier attempt, and the leader goes on counting its own while the

@@ -3,6 +3,8 @@ package io.althing.protocol.seata.connection;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.transactions.state.model.BranchCall;
 import io.althing.node.metrics.LogThrottle;
+import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.seata.transaction.Client;
 import io.althing.protocol.seata.wire.Frame;
@@ -142,7 +144,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         }
         // The protocol has no "try later", so a request above a rate waits.
         var turn = new CompletableFuture<Void>();
-        channel.eventLoop().schedule(() -> turn.complete(null), pauseNanos, TimeUnit.NANOSECONDS);
+        Background.schedule(channel.eventLoop(), () -> turn.complete(null), pauseNanos, TimeUnit.NANOSECONDS);
         return turn.thenCompose(_ -> environment.transactions().respond(sender, request));
     }
 
@@ -166,15 +168,16 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     private void respond(int id, int count, CompletableFuture<? extends AbstractMessage> response) {
         requests += count;
         updateReading();
-        response.whenComplete((message, failure) -> channel.eventLoop().execute(() -> {
-            requests -= count;
-            updateReading();
-            if (failure == null) {
-                write(new Frame(Frame.Type.RESPONSE, id, message));
-            } else {
-                close(failure);
-            }
-        }));
+        Background.logFailure(response.whenComplete((message, failure) -> channel.eventLoop()
+                .execute(() -> {
+                    requests -= count;
+                    updateReading();
+                    if (failure == null) {
+                        write(new Frame(Frame.Type.RESPONSE, id, message));
+                    } else {
+                        close(failure);
+                    }
+                })));
     }
 
     private void updateReading() {
@@ -182,7 +185,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     }
 
     private void write(Frame frame) {
-        channel.writeAndFlush(frame.encode(), channel.voidPromise());
+        Channels.logFailure(channel.writeAndFlush(frame.encode(), channel.voidPromise()));
     }
 
     /// Calls the application. Any thread.
@@ -225,7 +228,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof IdleStateEvent) {
-            channel.close();
+            Channels.close(channel);
         }
     }
 
@@ -250,7 +253,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                     application(),
                     cause.getMessage());
         }
-        channel.close();
+        Channels.close(channel);
     }
 
     @Override

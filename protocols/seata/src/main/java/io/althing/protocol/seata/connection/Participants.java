@@ -7,6 +7,7 @@ import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TryState;
+import io.althing.platform.concurrent.Background;
 import io.althing.protocol.seata.transaction.BranchTarget;
 import io.althing.protocol.seata.transaction.SagaTranslation;
 import io.althing.store.auth.Caller;
@@ -119,7 +120,7 @@ public final class Participants implements ParticipantCaller {
         int id = nextId();
         var outcome = new CompletableFuture<CallOutcome>();
         calls.put(id, new Call(connection, due, outcome));
-        outcome.whenComplete((_, _) -> calls.remove(id));
+        Background.logFailure(outcome.whenComplete((_, _) -> calls.remove(id)));
         connection.request(id, request(due, target));
         if (!connection.isOpen()) {
             outcome.complete(CallOutcomes.failed("the application has disconnected"));
@@ -191,8 +192,8 @@ public final class Participants implements ParticipantCaller {
         } else if (calls.remove(id, call)) {
             // The log ignores the failure after the turn. If the turn was not written, the call is repeated.
             var failure = CallOutcomes.failed(response.getBranchStatus().name());
-            access.write(Caller.of(User.ROOT), turn)
-                    .whenComplete((_, _) -> call.outcome().complete(failure));
+            Background.logFailure(access.write(Caller.of(User.ROOT), turn)
+                    .whenComplete((_, _) -> call.outcome().complete(failure)));
         }
     }
 

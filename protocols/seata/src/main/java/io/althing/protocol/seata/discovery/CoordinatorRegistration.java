@@ -18,6 +18,7 @@ import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.feature.zookeeper.state.ZooKeeperRequest;
 import io.althing.feature.zookeeper.state.ZooKeeperResponse;
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -78,9 +79,10 @@ public final class CoordinatorRegistration implements Controller {
         if (isRegistered && isComplete(address)) {
             var leases = session.equals(SessionAttachment.NONE) ? List.of(lease) : List.of(lease, session.session());
             // A renewal that gets lost must not delay the next.
-            context.<List<Long>>ask(reply -> member.keepAlive(leases, reply)).thenAccept(ttls -> {
-                isRegistered &= !ttls.contains(0L) || lease != leases.getFirst();
-            });
+            Background.logFailure(context.<List<Long>>ask(reply -> member.keepAlive(leases, reply))
+                    .thenAccept(ttls -> {
+                        isRegistered &= !ttls.contains(0L) || lease != leases.getFirst();
+                    }));
             return Controller.next(RENEWAL_MILLIS);
         }
         close();

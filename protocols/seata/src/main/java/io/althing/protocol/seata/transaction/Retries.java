@@ -26,6 +26,7 @@ record Retries(Executor executor) {
     }
 
     /// @param isRepeated whether to try again after a failure
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     <T> CompletableFuture<T> until(
             long deadlineNanos, Predicate<Throwable> isRepeated, Supplier<CompletableFuture<T>> attempt) {
         return attempt.get().exceptionallyCompose(failure -> {

@@ -76,7 +76,7 @@ final class SecondPhase {
                 result.complete(status);
             }
 
-            /// The member stops.
+            // The member stops.
             @Override
             public void onError(Throwable cause) {
                 result.complete(known.get());

@@ -3,6 +3,7 @@ package io.althing.protocol.zookeeper.connection;
 import io.althing.feature.zookeeper.state.AclCheck;
 import io.althing.feature.zookeeper.state.Identity;
 import io.althing.platform.authentication.PasswordHasher.PasswordCheck;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.Records;
@@ -120,7 +121,7 @@ final class LoginRequests {
                         reply.accept(credentials.add(identity) ? Response.EMPTY : FAILED);
                     } else if (retries > 0 && connection.isOpen()) {
                         Runnable again = () -> compare(user, password, identity, retries - 1, reply);
-                        channel.eventLoop().schedule(again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                        Background.schedule(channel.eventLoop(), again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
                     } else {
                         connection.close();
                     }

@@ -2,6 +2,7 @@ package io.althing.protocol.zookeeper.connection;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.node.metrics.LogThrottle;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.usage.ClientMeter;
@@ -60,7 +61,7 @@ final class RequestThrottle {
         if (!isWaiting) {
             isWaiting = true;
             environment.traffic().count(TrafficCounts.Event.REQUEST_THROTTLE_WAIT_COUNT, 1);
-            channel.eventLoop().schedule(() -> waited(resume), pauseNanos, TimeUnit.NANOSECONDS);
+            Background.schedule(channel.eventLoop(), () -> waited(resume), pauseNanos, TimeUnit.NANOSECONDS);
         }
         return false;
     }

@@ -3,6 +3,8 @@ package io.althing.protocol.zookeeper.connection;
 import io.althing.feature.zookeeper.state.ZooKeeperError;
 import io.althing.node.Outcome;
 import io.althing.node.WriteSource;
+import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.protocol.zookeeper.wire.ErrorCode;
 import io.althing.protocol.zookeeper.wire.OpCode;
@@ -83,7 +85,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         this.logins = new LoginRequests(environment, this, channel, client, credentials);
         this.session = new ClientSession(environment, this, client.address());
         environment.traffic().opened(channel);
-        channel.eventLoop().schedule(this::closeWithoutSession, CONNECT_SECONDS_MAX, TimeUnit.SECONDS);
+        Background.schedule(channel.eventLoop(), this::closeWithoutSession, CONNECT_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     private void closeWithoutSession() {
@@ -296,7 +298,8 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
             if (outcome instanceof Outcome.Answered<T>(var value)) {
                 next.accept(value);
             } else if (!isClosed && outcome.equals(new Outcome.Unavailable<T>(Outcome.Reason.OVERLOADED, true))) {
-                channel.eventLoop().schedule(() -> submit(attempt, next), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                Background.schedule(
+                        channel.eventLoop(), () -> submit(attempt, next), RETRY_MILLIS, TimeUnit.MILLISECONDS);
             } else {
                 closeUnserved();
             }
@@ -352,7 +355,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         environment.counts().sent();
         counts.sent();
         environment.traffic().sent(frame.length);
-        channel.writeAndFlush(Unpooled.wrappedBuffer(frame), channel.voidPromise());
+        Channels.logFailure(channel.writeAndFlush(Unpooled.wrappedBuffer(frame), channel.voidPromise()));
     }
 
     /// Closes the connection after what was written to it, if the client reads that soon.
@@ -362,14 +365,14 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         }
         isClosed = true;
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-        channel.eventLoop().schedule(() -> channel.close(), LAST_SECONDS_MAX, TimeUnit.SECONDS);
+        Background.schedule(channel.eventLoop(), () -> Channels.close(channel), LAST_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
     /// Closes the connection of a client that does not read.
     void abort() {
         environment.traffic().count(TrafficCounts.Event.CONNECTION_DROP_COUNT, isOpen() ? 1 : 0);
         isClosed = true;
-        channel.close();
+        Channels.close(channel);
     }
 
     @Override

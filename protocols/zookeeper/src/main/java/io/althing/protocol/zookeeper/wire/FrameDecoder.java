@@ -1,5 +1,6 @@
 package io.althing.protocol.zookeeper.wire;
 
+import io.althing.node.transport.Channels;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -30,7 +31,7 @@ public final class FrameDecoder extends ByteToMessageDecoder {
                 out.add(in.readCharSequence(WORD_LENGTH, StandardCharsets.US_ASCII)
                         .toString());
             } else {
-                context.close();
+                Channels.close(context);
             }
             in.skipBytes(in.readableBytes());
             return;

@@ -58,8 +58,10 @@ public final class OutboxRelay implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
+
     @GuardedBy("lock")
     private boolean isWoken;
+
     @GuardedBy("lock")
     private boolean isClosed;
 

@@ -46,6 +46,7 @@ public final class RedisBarrier {
 
     /// The Lua script that checks the barrier, runs the caller's work (`%s`), and records the
     /// outcome.
+    @SuppressWarnings("InlineFormatString") // The script is too long to be inline.
     private static final String SCRIPT = """
         local function refused(reason) return {refused = tostring(reason)} end
         local function work(KEYS, ARGV)

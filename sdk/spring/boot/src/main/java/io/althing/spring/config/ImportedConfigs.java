@@ -50,8 +50,10 @@ final class ImportedConfigs implements ApplicationListener<ApplicationEvent> {
     // This object's monitor guards these fields and all changes of values.
     @GuardedBy("this")
     private final Set<String> changedBeforeStart = new HashSet<>();
+
     @GuardedBy("this")
     private @Nullable PropertiesRebinder rebinder;
+
     @GuardedBy("this")
     private boolean isStarted;
 

@@ -24,10 +24,13 @@ final class HeldLock {
 
     @GuardedBy("lock")
     private int entries = 1;
+
     @GuardedBy("lock")
     private Duration ttl;
+
     @GuardedBy("lock")
     private long endNanos;
+
     @GuardedBy("lock")
     private boolean isExpired;
 
@@ -86,6 +89,7 @@ final class HeldLock {
         }
     }
 
+    @GuardedBy("lock")
     private void limit(Duration time) {
         if (time.isNegative()) {
             throw new IllegalArgumentException("the time to live must not be negative: " + time);

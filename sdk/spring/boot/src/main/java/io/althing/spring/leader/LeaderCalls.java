@@ -17,6 +17,7 @@ final class LeaderCalls {
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition ended = lock.newCondition();
+
     @GuardedBy("lock")
     private final Set<LeaderCall> running = new HashSet<>();
 

@@ -36,8 +36,10 @@ public final class LeaderElections implements SmartLifecycle {
 
     @GuardedBy("lock")
     private final Set<String> wanted = new TreeSet<>();
+
     @GuardedBy("lock")
     private final Map<String, Candidate> standing = new TreeMap<>();
+
     @GuardedBy("lock")
     private boolean isRunning;
 
@@ -72,6 +74,7 @@ public final class LeaderElections implements SmartLifecycle {
         }
     }
 
+    @GuardedBy("lock")
     private void begin(String election) {
         Locks known = locks;
         CandidateOptions candidateOptions = terms.apply(election);

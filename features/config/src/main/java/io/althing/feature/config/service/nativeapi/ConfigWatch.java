@@ -10,6 +10,7 @@ import io.althing.feature.config.state.ConfigRefusal;
 import io.althing.feature.config.state.EffectiveConfig;
 import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.read.Subscription;
 import io.althing.store.auth.Caller;
@@ -36,14 +37,19 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     // Guarded by this, as all fields below.
     @GuardedBy("this")
     private final Map<NamespaceId, Watched> all = new LinkedHashMap<>();
+
     @GuardedBy("this")
     private ConfigClient client = ConfigClient.NONE;
+
     @GuardedBy("this")
     private boolean isDescribed;
+
     @GuardedBy("this")
     private boolean isReading;
+
     @GuardedBy("this")
     private boolean isIdle;
+
     @GuardedBy("this")
     private boolean isOver;
 
@@ -120,6 +126,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         }
     }
 
+    @GuardedBy("this")
     private void remove(NamespaceId id) {
         var removed = all.remove(id);
         if (removed != null) {
@@ -149,7 +156,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
             var read = next.subscription == null
                     ? access.read(caller, next.id, client, next.revision)
                     : access.readChanged(caller, next.id, client);
-            read.whenComplete((config, failure) -> received(next, config, failure));
+            Background.logFailure(read.whenComplete((config, failure) -> received(next, config, failure)));
         }
     }
 
@@ -174,6 +181,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     }
 
     /// @param config null if there is no file
+    @GuardedBy("this")
     private void send(Watched watched, @Nullable EffectiveConfig config) {
         String version = config == null ? "" : config.version();
         if (watched.subscription == null) {

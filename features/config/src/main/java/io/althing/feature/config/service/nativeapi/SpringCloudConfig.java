@@ -9,6 +9,7 @@ import io.althing.feature.config.state.model.ConfigClient;
 import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.TokenCallers;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.endpoint.HttpExchange;
 import io.althing.platform.endpoint.HttpRoute;
 import io.althing.platform.endpoint.UrlEncoding;
@@ -113,7 +114,7 @@ public final class SpringCloudConfig {
             return;
         }
         var client = new ConfigClient("", exchange.client().address(), "", Collections.emptySortedSet());
-        read(caller, namespaces, client)
+        Background.logFailure(read(caller, namespaces, client)
                 .thenApply(sources -> json(query, sources).toString())
                 .whenComplete((body, failure) -> {
                     if (failure == null) {
@@ -121,7 +122,7 @@ public final class SpringCloudConfig {
                     } else {
                         fail(exchange, RequestErrors.of(failure));
                     }
-                });
+                }));
     }
 
     /// The clients send a password with each request, or a token in one of two headers.

@@ -55,6 +55,7 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
     }
 
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     public CompletionStage<?> reconcile(ObjectKey key) {
         ObjectNode set = context.cache().get(key);
         if (set == null) {

@@ -172,6 +172,7 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
     }
 
     /// @param limit how many objects the list may still have
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     CompletableFuture<ListPart> part(ObjectSelection selection, @Nullable StoredKey after, long revision, long limit) {
         int countMax = selection.selectsAll() ? (int) Math.min(limit, PART_OBJECTS) : PART_OBJECTS;
         PastObjects.Batch batch;

@@ -13,6 +13,7 @@ import io.althing.feature.kubernetes.service.read.OpenWatches.Shown;
 import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import io.althing.feature.kubernetes.state.ObjectState;
 import io.althing.feature.kubernetes.state.ObjectTables;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.read.ChangeCursor;
 import io.althing.store.data.KeyValue;
 import io.althing.store.watch.KeyEvent;
@@ -40,6 +41,7 @@ final class RangeWatch implements ObjectWatch {
     private volatile long revision;
     private volatile boolean isExpired;
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     RangeWatch(
             OpenWatches watches,
             ObjectReader reader,
@@ -82,7 +84,7 @@ final class RangeWatch implements ObjectWatch {
             result.completeExceptionally(tooOld());
             return;
         }
-        batch.whenComplete((events, failure) -> {
+        Background.logFailure(batch.whenComplete((events, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
             } else if (events.isEmpty()) {
@@ -90,7 +92,7 @@ final class RangeWatch implements ObjectWatch {
             } else {
                 result.complete(events);
             }
-        });
+        }));
     }
 
     private List<Event> initialEvents(ListPart part) {

@@ -33,6 +33,7 @@ public final class WriteCounts {
         conflicts.add(objects);
     }
 
+    @SuppressWarnings("ModifySourceCollectionInStream") // The collection is concurrent.
     boolean takeConflict(ObjectKey key) {
         return !conflicts.isEmpty() && conflicts.stream().anyMatch(each -> each.test(key) && conflicts.remove(each));
     }

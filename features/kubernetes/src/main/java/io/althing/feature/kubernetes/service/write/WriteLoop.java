@@ -72,6 +72,7 @@ record WriteLoop(
     }
 
     /// @param number from 1. Each later attempt has read a state that is newer than the request
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     private CompletableFuture<PlannedWrite> attempt(Seen seen, int number) {
         CompletableFuture<PlannedWrite> planned =
                 CompletableFuture.completedFuture(seen).thenCompose(this::plan);

@@ -18,6 +18,7 @@ import io.althing.feature.kubernetes.simulation.api.ApiObservation.Period;
 import io.althing.feature.kubernetes.simulation.api.ApiObservation.Verb;
 import io.althing.feature.kubernetes.simulation.api.ApiObservation.Write;
 import io.althing.feature.kubernetes.state.ObjectState;
+import io.althing.platform.concurrent.Background;
 import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.cluster.SimMember;
 import java.util.ArrayList;
@@ -109,12 +110,12 @@ final class ApiClient {
             default -> write(api, Verb.values()[random.nextInt(Verb.values().length)], namespace, name, period);
         };
         var ended = new CompletableFuture<Void>();
-        result.whenComplete((_, failure) -> {
+        Background.logFailure(result.whenComplete((_, failure) -> {
             expectOnlyErrorsOfTheApi(failure);
             ended.complete(null);
-        });
+        }));
         context.scheduler().after(TIMEOUT_NANOS, () -> ended.complete(null));
-        ended.thenRun(() -> later(this::request));
+        Background.logFailure(ended.thenRun(() -> later(this::request)));
     }
 
     /// Throws in an event of its own, because a future would swallow the error.
@@ -220,24 +221,25 @@ final class ApiClient {
     private void watch(ObjectApi api) {
         long from = watchedRevision;
         var ended = new CompletableFuture<Void>();
-        ended.thenRun(() -> later(this::watch));
+        Background.logFailure(ended.thenRun(() -> later(this::watch)));
         long nanos = random.nextLong(WATCH_NANOS_MAX);
         context.scheduler().after(nanos, () -> ended.complete(null));
         if (from > 0) {
-            api.watch(CONFIG_MAPS, "", ListOptions.selecting(selector, "").at(from, ""))
+            Background.logFailure(api.watch(
+                            CONFIG_MAPS, "", ListOptions.selecting(selector, "").at(from, ""))
                     .whenComplete((watch, failure) -> {
                         expectOnlyErrorsOfTheApi(failure);
                         if (failure == null) {
                             context.scheduler().after(nanos / 2, watch::requestBookmark);
                             follow(watch, ended);
-                            ended.thenRun(watch::close);
+                            Background.logFailure(ended.thenRun(watch::close));
                         }
-                    });
+                    }));
         }
     }
 
     private void follow(ObjectWatch watch, CompletableFuture<Void> ended) {
-        watch.next().whenComplete((events, failure) -> {
+        Background.logFailure(watch.next().whenComplete((events, failure) -> {
             expectOnlyErrorsOfTheApi(failure);
             if (ended.isDone()) {
                 return;
@@ -257,6 +259,6 @@ final class ApiClient {
             observations.accept(new ApiObservation.Watched(selector, watchedRevision, through, seen));
             watchedRevision = through;
             follow(watch, ended);
-        });
+        }));
     }
 }

@@ -79,6 +79,7 @@ public final class SimulatedServices implements SimMember.Provider {
     }
 
     /// Runs the requests of clients in one process of a member, and drops them when that has ended.
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     private record SimulatedLink(SimScheduler scheduler, SimMember member, int incarnation, RandomGenerator random)
             implements StoreLink {
         @Override

@@ -12,6 +12,7 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.Delivery;
 import io.althing.node.Outcome;
 import io.althing.node.WriteSource;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.expansion.CallMemory;
@@ -62,10 +63,13 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private final Consumer<ConsumerStream> ended;
     private final ConsumerLease lease;
     private final CallMemory memory = CallMemory.current();
+
     @GuardedBy("this")
     private @Nullable ConsumeRequest first;
+
     @GuardedBy("this")
     private @Nullable SettlementBatch unsettled;
+
     @GuardedBy("this")
     private int settlementsUnderWay;
     /// Those that are not confirmed yet.
@@ -74,12 +78,16 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
 
     @GuardedBy("this")
     private long messages;
+
     @GuardedBy("this")
     private long bytes;
+
     @GuardedBy("this")
     private boolean isTaking;
+
     @GuardedBy("this")
     private boolean isIdle;
+
     @GuardedBy("this")
     private boolean isOver;
 
@@ -143,6 +151,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     }
 
     /// Settlements that arrive while a request is under way wait for its end, and are sent together.
+    @GuardedBy("this")
     private void settle(SettlementBatch batch, List<Settlement> settlements) {
         for (Settlement settlement : settlements) {
             if (!batch.fits(settlement)) {
@@ -158,6 +167,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         }
     }
 
+    @GuardedBy("this")
     private void sendUnsettled() {
         if (unsettled != null && !unsettled.isEmpty()) {
             settlementsUnderWay++;
@@ -169,15 +179,16 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     /// If it was lost, the messages would be delivered again, and those behind them with the same order keys
     /// would wait until then. A repeated one has no effect.
     private void send(MessagingOperation[] settlements, int attempt) {
-        access.send(caller, settlements).whenComplete((_, failure) -> {
+        Background.logFailure(access.send(caller, settlements).whenComplete((_, failure) -> {
             if (failure == null) {
                 settled();
             } else if (attempt == SETTLE_ATTEMPTS_MAX || !MessagingAccess.isTemporary(RequestErrors.of(failure))) {
                 fail(failure);
             } else if (!isOver()) {
-                timers.schedule(() -> send(settlements, attempt + 1), SETTLE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+                Background.schedule(
+                        timers, () -> send(settlements, attempt + 1), SETTLE_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
             }
-        });
+        }));
     }
 
     private synchronized void settled() {
@@ -218,7 +229,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         int messagesMax = (int) Math.min(messages, Take.MESSAGES_MAX);
         int bytesMax = withinBudget((int) Math.min(bytes, BYTES_MAX));
         long expiresAfter = MessagingMessages.expiresAfterMillis(subscription.getExpiresAfterMillis(), EXPIRES_MILLIS);
-        lease.id()
+        Background.logFailure(lease.id()
                 .thenCompose(id -> access.take(
                         caller,
                         new Take(
@@ -239,7 +250,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
                     } else {
                         fail(failure);
                     }
-                });
+                }));
     }
 
     /// Keeps no reservation: most requests wait for long, and then get a few messages.

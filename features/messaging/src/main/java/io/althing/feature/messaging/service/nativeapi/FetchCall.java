@@ -5,6 +5,7 @@ import io.althing.api.v1.FetchResponse;
 import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.MessagingReader;
 import io.althing.feature.messaging.state.model.StoredMessage;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.expansion.CallMemory;
 import io.althing.platform.waiting.WaitingCall;
@@ -53,7 +54,7 @@ final class FetchCall {
 
     void start() {
         String topic = request.getTopic();
-        access.read(caller, MessagingAccess.toRead(topic), reader -> {
+        Background.logFailure(access.read(caller, MessagingAccess.toRead(topic), reader -> {
                     reader.requireQueue(topic, request.getQueue());
                     return find(reader);
                 })
@@ -68,7 +69,7 @@ final class FetchCall {
                         access.observe(call, caller, topic, changes, this::find, this::receive);
                         call.setTimeout(Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), () -> respond(latest));
                     }
-                });
+                }));
     }
 
     private void receive(Found found) {

@@ -8,11 +8,14 @@ public sealed interface RedisReply {
     RedisReply OK = new Status("OK");
     RedisReply NULL = new Null();
 
-    /// Returns about how much memory this takes, in bytes.
-    default long sizeBytes() {
+    // This interface must have no default method. With one, initializing a record would initialize the
+    // interface, and the constants above initialize records: two threads could wait for each other forever.
+
+    /// Returns about how much memory a reply takes, in bytes.
+    static long sizeOf(RedisReply reply) {
         int objectBytes = 48;
         return objectBytes
-                + switch (this) {
+                + switch (reply) {
                     case Status(var text) -> text.length();
                     case Failure(var text) -> text.length();
                     case Bulk(var value) -> value.length();
@@ -25,11 +28,11 @@ public sealed interface RedisReply {
                 };
     }
 
-    /// Returns the sum of [#sizeBytes].
+    /// Returns about how much memory the replies take together, in bytes.
     static long sizeOf(List<RedisReply> replies) {
         long bytes = 0;
         for (RedisReply reply : replies) {
-            bytes += reply.sizeBytes();
+            bytes += sizeOf(reply);
         }
         return bytes;
     }

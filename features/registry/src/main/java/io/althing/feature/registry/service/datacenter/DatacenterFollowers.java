@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.datacenter;
 
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -42,7 +43,7 @@ public final class DatacenterFollowers implements Controller {
     }
 
     private void follow(String name, DatacenterFollower follower) {
-        CompletableFuture.completedFuture(follower)
+        Background.logFailure(CompletableFuture.completedFuture(follower)
                 .thenCompose(DatacenterFollower::step)
                 .whenComplete((pauseMillis, failure) -> {
                     if (failure == null) {
@@ -50,7 +51,7 @@ public final class DatacenterFollowers implements Controller {
                     } else {
                         restart(name, failure);
                     }
-                });
+                }));
     }
 
     /// The copy of one registry must not stop to follow its source because of one response.

@@ -4,6 +4,7 @@ import io.althing.feature.registry.state.RegistryModule;
 import io.althing.feature.registry.state.RegistryOperation;
 import io.althing.feature.registry.state.RegistryView;
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -61,16 +62,17 @@ public final class CheckRunnerLease implements Controller {
     private void renew(long id) {
         long self = member.status().memberId();
         var runChecks = new RegistryOperation.RunChecks(self, id);
-        context.<Long>ask(reply -> member.keepAlive(id, reply)).thenAccept(ttlSeconds -> {
-            if (ttlSeconds == 0) {
-                Command grant = new Command.GrantLease(id, TTL).onBehalfOf(ControllerContext.MEMBER);
-                context.<CommandResult>ask(reply -> member.write(grant, reply))
-                        .thenRun(() -> registry.write(runChecks));
-            } else if (!registry.read(RegistryView::checkRunners).contains(self)) {
-                // The write after the grant was lost, as when the leader changed.
-                registry.write(runChecks);
-            }
-        });
+        Background.logFailure(context.<Long>ask(reply -> member.keepAlive(id, reply))
+                .thenAccept(ttlSeconds -> {
+                    if (ttlSeconds == 0) {
+                        Command grant = new Command.GrantLease(id, TTL).onBehalfOf(ControllerContext.MEMBER);
+                        Background.logFailure(context.<CommandResult>ask(reply -> member.write(grant, reply))
+                                .thenRun(() -> Background.logFailure(registry.write(runChecks))));
+                    } else if (!registry.read(RegistryView::checkRunners).contains(self)) {
+                        // The write after the grant was lost, as when the leader changed.
+                        Background.logFailure(registry.write(runChecks));
+                    }
+                }));
     }
 
     /// Revokes the lease, so that the other members take over at once.

@@ -11,6 +11,7 @@ import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.ServiceInstance;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.store.auth.Caller;
 import io.althing.store.auth.User;
@@ -80,7 +81,7 @@ record MemberCheckRegistry(ControllerContext context) implements CheckRegistry {
 
     @Override
     public void report(CheckId id, Health health, String output) {
-        write(new RegistryOperation.ReportHealth(id, health, output));
+        Background.logFailure(write(new RegistryOperation.ReportHealth(id, health, output)));
     }
 
     CompletableFuture<?> write(RegistryOperation operation) {

@@ -8,6 +8,7 @@ import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -68,7 +69,7 @@ public final class MemberChecks implements Controller, CheckSchedule.Timers {
                 context.member().members()));
         if (current.equals(basis)) {
             if (!assignment.stranded().isEmpty()) {
-                context.health().thenAccept(this::reportStranded);
+                Background.logFailure(context.health().thenAccept(this::reportStranded));
             }
             return Controller.next(current.runners().isEmpty() ? IDLE : ROUND_MILLIS);
         }

@@ -12,6 +12,7 @@ import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.MemberCheck;
 import io.althing.node.ClusterHealth;
 import io.althing.node.Member;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.controller.Controller;
 import io.althing.platform.controller.ControllerContext;
 import io.althing.platform.controller.ControllerSpec;
@@ -58,7 +59,8 @@ public final class MemberLiveness implements Controller {
 
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
-        registry.read(this::removals).forEach(removal -> context.write(RegistryModule.MACHINE, removal));
+        registry.read(this::removals)
+                .forEach(removal -> Background.logFailure(context.write(RegistryModule.MACHINE, removal)));
         return context.health().thenCompose(health -> {
             List<RegistryOperation> reports = registry.read(view -> reports(view, health));
             return reports.isEmpty()

@@ -22,6 +22,7 @@ import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.Datacenters;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.UnaryResponses;
 import io.althing.platform.read.ChangeFeed;
@@ -66,7 +67,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
                 .all().stream()
                         .map(Registered::value)
                         .sorted(Comparator.comparing((Datacenter each) -> !each.hasCopy())
-                                .thenComparing(Datacenter::roundTripMicros))
+                                .thenComparingLong(Datacenter::roundTripMicros))
                         .forEach(each -> response.addOthers(message(each, store)));
         UnaryResponses.complete(call, response.build());
     }
@@ -93,14 +94,14 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
         Caller caller = AuthenticationInterceptor.currentCaller();
         WaitingCall<ReadRegistryResponse> waiting = context.waitingCalls().movable(call, waitingCallMetrics);
         var reading = new Reading(caller, waiting);
-        registry.read(caller, ReadPermission.ANY_USER, keys -> reading.first(keys, request))
+        Background.logFailure(registry.read(caller, ReadPermission.ANY_USER, keys -> reading.first(keys, request))
                 .whenComplete((first, failure) -> {
                     if (failure == null && !first.getIsList()) {
                         reading.await(first, request.getWaitMillis());
                     } else {
                         reading.respond(first, failure);
                     }
-                });
+                }));
     }
 
     /// Reads on behalf of one caller.
@@ -144,8 +145,9 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
             // Linearizable again: a member that has lost its cluster must not confirm an old state.
             call.setTimeout(
                     Math.clamp(waitMillis, 1, WAIT_MILLIS_MAX),
-                    () -> registry.read(caller, ReadPermission.ANY_USER, _ -> timed.apply(unchanged))
-                            .whenComplete(this::respond));
+                    () -> Background.logFailure(
+                            registry.read(caller, ReadPermission.ANY_USER, _ -> timed.apply(unchanged))
+                                    .whenComplete(this::respond)));
             var listener = new ChangeFeed.Listener() {
                 @Override
                 public void changed(List<KeyEvent> events) {

@@ -34,12 +34,16 @@ public final class ProcessReports {
     private record Received(TaskReport report, long atNanos) {}
 
     private final LongSupplier clockNanos;
+
     @GuardedBy("this")
     private final SequencedMap<String, Received> processes = new LinkedHashMap<>();
+
     @GuardedBy("this")
     private final SequencedMap<List<String>, TaskCall> calls = new LinkedHashMap<>();
+
     @GuardedBy("this")
     private long finished;
+
     @GuardedBy("this")
     private long failed;
 
@@ -99,6 +103,7 @@ public final class ProcessReports {
     }
 
     /// @param job 0 for all
+    @SuppressWarnings("GuardedBy") // The lambda runs at once, while the lock is held.
     synchronized ListTaskReportsResponse list(int job, int limit) {
         var response = ListTaskReportsResponse.newBuilder();
         int objectsLeft = limit;
@@ -117,6 +122,7 @@ public final class ProcessReports {
         return response.build();
     }
 
+    @GuardedBy("this")
     private boolean isLost(TaskCall call) {
         return (call.getState().equals("PENDING") || call.getState().equals("RUNNING"))
                 && !(processes.get(call.getCaller()) instanceof Received last && isCurrent(last));
@@ -126,6 +132,7 @@ public final class ProcessReports {
         return clockNanos.getAsLong() - received.atNanos < SILENCE.toNanos();
     }
 
+    @GuardedBy("this")
     private List<TaskReport> current() {
         return processes.values().stream()
                 .filter(this::isCurrent)
@@ -133,6 +140,7 @@ public final class ProcessReports {
                 .toList();
     }
 
+    @GuardedBy("this")
     private long sum(ToLongFunction<TaskReport> figure) {
         return current().stream().mapToLong(figure).sum();
     }

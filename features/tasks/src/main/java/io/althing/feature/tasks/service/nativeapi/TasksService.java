@@ -28,6 +28,7 @@ import io.althing.feature.tasks.state.TaskModule;
 import io.althing.feature.tasks.state.TaskOperation;
 import io.althing.feature.tasks.state.TaskTables;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.grpc.ByteStrings;
 import io.althing.platform.grpc.PageLimit;
@@ -175,6 +176,7 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
         });
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     private CompletableFuture<TaskView> awaitChange(long known, long waitMillis) {
         var result = new CompletableFuture<TaskView>();
         var first = new CompletableFuture<TaskView>();
@@ -196,10 +198,10 @@ public final class TasksService extends TasksGrpc.TasksImplBase {
                     }
                 });
         var timeout = timers.schedule(() -> first.thenAccept(result::complete), waitMillis, TimeUnit.MILLISECONDS);
-        result.whenComplete((_, _) -> {
+        Background.logFailure(result.whenComplete((_, _) -> {
             timeout.cancel(false);
             subscription.close();
-        });
+        }));
         return result;
     }
 

@@ -4,6 +4,7 @@ import io.althing.feature.transactions.service.CallOutcomes;
 import io.althing.feature.transactions.service.ParticipantCaller;
 import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
+import io.althing.platform.concurrent.Background;
 import io.althing.store.data.Bytes;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
@@ -37,7 +38,7 @@ public final class HttpCaller implements ParticipantCaller {
         var answer = new CompletableFuture<HttpAnswer>();
         connections.send(uri, () -> request(dueCall, uri), answer);
         var outcome = answer.thenApply(received -> outcome(dueCall, received));
-        outcome.whenComplete((_, _) -> answer.cancel(false));
+        Background.logFailure(outcome.whenComplete((_, _) -> answer.cancel(false)));
         return outcome;
     }
 

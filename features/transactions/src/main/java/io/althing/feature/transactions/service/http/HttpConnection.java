@@ -1,5 +1,7 @@
 package io.althing.feature.transactions.service.http;
 
+import io.althing.node.transport.Channels;
+import io.althing.platform.concurrent.Background;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -61,12 +63,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
         var sent = new Exchange(answer, sendAgain, channel.writeAndFlush(request));
         exchange = sent;
-        answer.whenComplete((_, _) -> channel.eventLoop().execute(() -> {
+        Background.logFailure(answer.whenComplete((_, _) -> channel.eventLoop().execute(() -> {
             if (sent.equals(exchange)) {
                 // Its time is up.
-                channel.close();
+                Channels.close(channel);
             }
-        }));
+        })));
     }
 
     @Override
@@ -74,7 +76,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         var current = exchange;
         if (current == null) {
             // A response that was not requested.
-            channel.close();
+            Channels.close(channel);
             return;
         }
         if (part.decoderResult().isFailure()) {
@@ -100,13 +102,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     private void end(Exchange ended, HttpResponse response, boolean isWhole) {
         exchange = null;
         if (isWhole && ended.written.isDone() && HttpUtil.isKeepAlive(response)) {
-            idleTimeout = channel.eventLoop().schedule(() -> channel.close(), IDLE_SECONDS, TimeUnit.SECONDS);
+            idleTimeout = channel.eventLoop().schedule(() -> Channels.close(channel), IDLE_SECONDS, TimeUnit.SECONDS);
             connections.keep(peer, this);
         } else {
-            channel.close();
+            Channels.close(channel);
         }
         ended.answer.complete(
                 new HttpAnswer(response.status().code(), response.status().reasonPhrase(), ended.body.toByteArray()));
@@ -115,7 +118,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void fail(Throwable cause) {
         var failed = exchange;
         exchange = null;
-        channel.close();
+        Channels.close(channel);
         if (failed == null) {
             return;
         }

@@ -3,6 +3,7 @@ package io.althing.feature.transactions.service.http;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.transactions.service.ParticipantAddresses;
 import io.althing.platform.OutboundThreads;
+import io.althing.platform.concurrent.Background;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -89,7 +90,7 @@ public final class HttpConnections {
             return;
         }
         ChannelFuture connecting = connect(peer);
-        answer.whenComplete((_, _) -> connecting.cancel(true));
+        Background.logFailure(answer.whenComplete((_, _) -> connecting.cancel(true)));
         connecting.addListener(_ -> {
             if (connecting.isSuccess()) {
                 connecting.channel().pipeline().get(HttpConnection.class).send(request.get(), answer, null);

@@ -33,6 +33,7 @@ import io.althing.node.metrics.WaitingCallMetrics;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.TargetNetworks;
 import io.althing.platform.authentication.AuthenticationInterceptor;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.grpc.RequiredField;
 import io.althing.platform.grpc.UnaryResponses;
@@ -218,28 +219,35 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
         }
         Caller caller = AuthenticationInterceptor.currentCaller();
         var waiting = context.waitingCalls().movable(call, waitingCallMetrics);
-        Consumer<Consistency> respond =
-                consistency -> describe(caller, id, consistency).whenComplete((description, failure) -> {
+        Consumer<Consistency> respond = consistency ->
+                Background.logFailure(describe(caller, id, consistency).whenComplete((description, failure) -> {
                     if (failure == null) {
                         waiting.onNext(description);
                     } else {
                         waiting.onError(RequestErrors.of(failure));
                     }
-                });
+                }));
         waiting.setTimeout(
                 Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), () -> respond.accept(Consistency.LINEARIZABLE));
         // After this read, the member's own state has all that was committed before the call.
-        access.read(caller, reader -> access.find(reader, caller, id)).whenComplete((found, failure) -> {
-            if (failure != null || found.state().isOver()) {
-                respond.accept(failure == null ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE);
-                return;
-            }
-            access.follow(waiting, caller, TransactionAccess.toRead(found), id, log -> isOver(log.find(id)), isOver -> {
-                if (isOver) {
-                    respond.accept(Consistency.SERIALIZABLE);
-                }
-            });
-        });
+        Background.logFailure(access.read(caller, reader -> access.find(reader, caller, id))
+                .whenComplete((found, failure) -> {
+                    if (failure != null || found.state().isOver()) {
+                        respond.accept(failure == null ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE);
+                        return;
+                    }
+                    access.follow(
+                            waiting,
+                            caller,
+                            TransactionAccess.toRead(found),
+                            id,
+                            log -> isOver(log.find(id)),
+                            isOver -> {
+                                if (isOver) {
+                                    respond.accept(Consistency.SERIALIZABLE);
+                                }
+                            });
+                }));
     }
 
     private static boolean isOver(@Nullable Transaction transaction) {

@@ -35,14 +35,19 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     // Guarded by this, as all fields below.
     @GuardedBy("this")
     private final Map<Long, WorkerCall> running = new HashMap<>();
+
     @GuardedBy("this")
     private @Nullable Subscription admission;
+
     @GuardedBy("this")
     private long lastCall;
+
     @GuardedBy("this")
     private int concurrency = CONCURRENCY;
+
     @GuardedBy("this")
     private boolean isIdle;
+
     @GuardedBy("this")
     private boolean isOver;
 

@@ -12,6 +12,7 @@ import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import io.althing.feature.transactions.state.model.Names;
 import io.althing.platform.ProtocolContext;
+import io.althing.platform.concurrent.Background;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestErrors;
 import io.althing.platform.error.RequestException;
@@ -53,6 +54,7 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
     // Guarded by this, as the next field.
     @GuardedBy("this")
     private final Set<WorkerStream> streams = new HashSet<>();
+
     @GuardedBy("this")
     private final Map<String, Deque<WorkerCall>> waiting = new HashMap<>();
 
@@ -90,7 +92,8 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
         }
         try {
             // A program that connects later has the other half for its work.
-            context.timers().schedule(() -> giveUp(call), dueCall.call().timeoutMillis() / 2, TimeUnit.MILLISECONDS);
+            Background.schedule(
+                    context.timers(), () -> giveUp(call), dueCall.call().timeoutMillis() / 2, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException _) {
             // The member stops.
         }

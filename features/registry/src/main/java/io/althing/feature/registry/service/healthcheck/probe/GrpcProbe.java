@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.healthcheck.probe;
 
+import io.althing.node.transport.Channels;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -68,8 +69,8 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
                     .writeBytes(service);
         }
         var stream = newStream();
-        context.write(new DefaultHttp2HeadersFrame(headers).stream(stream));
-        context.writeAndFlush(new DefaultHttp2DataFrame(request, true).stream(stream));
+        Channels.logFailure(context.write(new DefaultHttp2HeadersFrame(headers).stream(stream)));
+        Channels.logFailure(context.writeAndFlush(new DefaultHttp2DataFrame(request, true).stream(stream)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.althing.feature.registry.service.healthcheck.probe;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.feature.registry.state.model.Health;
+import io.althing.node.transport.Channels;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -40,7 +41,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        context.writeAndFlush(request);
+        Channels.logFailure(context.writeAndFlush(request));
     }
 
     @Override

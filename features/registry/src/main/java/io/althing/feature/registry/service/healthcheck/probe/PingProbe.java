@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.healthcheck.probe;
 
+import io.althing.node.transport.Channels;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http2.DefaultHttp2PingFrame;
@@ -18,7 +19,7 @@ final class PingProbe extends SimpleChannelInboundHandler<Http2PingFrame> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        context.writeAndFlush(new DefaultHttp2PingFrame(0));
+        Channels.logFailure(context.writeAndFlush(new DefaultHttp2PingFrame(0)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.althing.feature.registry.service.healthcheck.probe;
 
+import io.althing.node.transport.Channels;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -63,7 +64,7 @@ final class ProbeConnections {
             String message = cause == null ? e.getMessage() : cause.getMessage();
             throw connecting.isSuccess() ? new IOException(message, e) : new ConnectException(message);
         } finally {
-            connecting.channel().close();
+            Channels.close(connecting.channel());
         }
     }
 
@@ -78,7 +79,7 @@ final class ProbeConnections {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             result.completeExceptionally(cause);
-            context.close();
+            Channels.close(context);
         }
 
         @Override
