@@ -27,7 +27,8 @@ import java.util.Locale;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/// Sessions, locks, elections, counters, worker numbers and rate limits.
+/// The feature that provides sessions, locks, semaphores, elections, barriers, counters, worker
+/// numbers and rate limits.
 public final class CoordinationFeature implements Feature {
     @Override
     public String name() {

@@ -27,7 +27,8 @@ import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.util.List;
 
-/// States in Terraform's format with their locks, and what the engine reports of its work on them.
+/// The feature that stores Terraform states with their locks, and the plans, runs and drift reports
+/// of stacks.
 public final class StacksFeature implements Feature {
     private static final ProtocolSetting<Integer> HISTORY_MIB = ProtocolSetting.number(
             "stacks-history-mib",
@@ -36,10 +37,11 @@ public final class StacksFeature implements Feature {
             1 << 20,
             "MiB of changes of stacks after which the older half of all revisions is compacted; 0 for never");
 
-    /// A deleted chunk takes its space until a compaction, and Terraform never asks for one. The
-    /// versions in the history of a stack are current rows, which no compaction touches.
+    /// The limit on the size of old revisions of stacks, beyond which the store is compacted. A
+    /// deleted chunk takes space until a compaction, and Terraform never requests one. A compaction
+    /// does not remove the versions in a stack's history, because they are current rows.
     ///
-    /// @param bytesMax 0 for no limit
+    /// @param bytesMax the size of changes after which the store is compacted; 0 for no limit
     public record Revisions(long bytesMax) {}
 
     @Override

@@ -17,7 +17,8 @@ import io.grpc.BindableService;
 import java.util.List;
 import java.util.Locale;
 
-/// The control state of tasks and actors.
+/// The feature that stores the nodes, jobs, actors and placement groups of distributed tasks, and
+/// places actors on nodes.
 public final class TasksFeature implements Feature {
     @Override
     public String name() {

@@ -30,13 +30,14 @@ import io.grpc.stub.StreamObserver;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An Acquire call, which may have to wait in a queue. It watches only the row that is deleted when
-/// its own claimant stops waiting, so that a release wakes only the next claimant.
+/// Serves one `Acquire` call, which may have to wait in a queue. The call watches only the row of
+/// its own waiting request, so a release wakes only the next claimant.
 ///
-/// When the call breaks off, the claimant stays in the queue: a client that lost its connection
-/// must not lose its place. The claimant leaves the queue when its session ends.
+/// If the call is interrupted, the claimant stays in the queue, because a client that lost its
+/// connection must not lose its place. The claimant leaves the queue when its session ends.
 final class AcquireCall {
-    /// A claimant behind so many others is not served within the delay of [Member#writeDeferred].
+    /// A request that will wait behind at least this many others is sent with
+    /// [Member#writeDeferred]. Its turn will not come within the delay that this adds.
     private static final int LONG_QUEUE = 16;
 
     private final Member member;
@@ -46,7 +47,7 @@ final class AcquireCall {
     private final CoordinationRequest.Acquire acquire;
     private final WaitingCall<AcquireResponse> call;
 
-    /// A negative value waits without limit.
+    /// How long the call waits for the resources. A negative value means no limit.
     private final long waitMillis;
 
     AcquireCall(ProtocolContext context, AcquireRequest request, StreamObserver<AcquireResponse> call) {
@@ -86,7 +87,8 @@ final class AcquireCall {
         }
     }
 
-    /// Responds unless the claimant still waits, and returns whether it does.
+    /// Sends the response if the request has been granted or cancelled, or its session has ended.
+    /// Returns true if the request is still waiting.
     private boolean checkOutcome(KeyspaceView keys) {
         ModuleResponse outcome = new CoordinationQueries(keys).outcome(acquire);
         if (outcome instanceof CoordinationResponse.Waiting) {
@@ -108,8 +110,10 @@ final class AcquireCall {
                 .orElse(null);
     }
 
-    /// The caller may not cancel its request any more, which would block the queue. A call from before
-    /// authentication was enabled keeps its place for its repetition.
+    /// Fails the call because its caller has lost the permission, and cancels the waiting request.
+    /// The caller can no longer cancel it, so it would block the queue. The exception is a call
+    /// from before authentication was enabled: it keeps its place, so that the client can log in
+    /// and retry.
     private void revoke(Failure failure) {
         if (failure != Failure.UNAUTHENTICATED) {
             var cancel =
@@ -135,8 +139,8 @@ final class AcquireCall {
             if (ModuleRequests.accepted(outcome) instanceof CoordinationResponse.Granted(var tokens)) {
                 response.setAcquired(true).addAllTokens(tokens);
             } else if (outcome instanceof CoordinationResponse.Cancelled && waitMillis < 0) {
-                // Its claimant has cancelled the request, or another member at which an earlier call with
-                // it timed out. Only a call without time limit gets an error for that.
+                // The request was cancelled by its claimant, or by another member on which an earlier call with the
+                // same request timed out. This is an error only for a call without a time limit.
                 throw CoordinationReason.CANCELLED.because(
                         "the request is not waiting any more: it was cancelled, or its claimant made another request");
             }

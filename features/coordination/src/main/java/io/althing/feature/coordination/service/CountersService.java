@@ -30,7 +30,8 @@ import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Function;
 
-/// althing.v1.Counters.
+/// Implements the gRPC service `althing.v1.Counters`, which changes, reads and lists counters, and
+/// waits for their values.
 public final class CountersService extends CountersGrpc.CountersImplBase {
     private final ProtocolContext context;
     private final StateAccess<CoordinationRequest> access;

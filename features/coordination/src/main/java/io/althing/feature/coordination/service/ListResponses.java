@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Builds pages of lists from one state.
+/// Builds pages of the lists of resources, counters and sessions from one state of the store.
 final class ListResponses {
     private final Member member;
     private final KeyspaceView keys;
@@ -47,7 +47,7 @@ final class ListResponses {
         this.isUserVisible = user -> isRoot || user.equals(caller.user());
     }
 
-    /// Responds to a call with a page, linearizably.
+    /// Responds to a call with the page that `page` builds from a linearizable read.
     static <A> void serve(ProtocolContext context, StreamObserver<A> call, Function<ListResponses, A> page) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         var access = context.access(CoordinationModule.MACHINE);
@@ -57,8 +57,9 @@ final class ListResponses {
                         caller, ReadPermission.ANY_USER, keys -> page.apply(new ListResponses(context, caller, keys))));
     }
 
-    /// Lists one kind after the other. A page can contain several kinds, so its token is the kind at
-    /// which the list continues, a colon, and the token within that kind.
+    /// Returns one page of resources, ordered by kind. A page can contain several kinds. Therefore
+    /// the page token has the form `KIND:TOKEN`: the kind at which the list continues, and the
+    /// position within that kind.
     ListResourcesResponse resources(ListResourcesRequest request) {
         List<ResourceType> wanted =
                 request.getKindsList().stream().map(ResourceMessages::type).toList();

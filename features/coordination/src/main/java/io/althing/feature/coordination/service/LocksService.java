@@ -49,7 +49,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// althing.v1.Locks.
+/// Implements the gRPC service `althing.v1.Locks` for locks, semaphores, elections and barriers.
 public final class LocksService extends LocksGrpc.LocksImplBase {
     private final ProtocolContext context;
     private final StateAccess<CoordinationRequest> access;
@@ -145,7 +145,9 @@ public final class LocksService extends LocksGrpc.LocksImplBase {
         });
     }
 
-    /// @param response is made from the revision after the request
+    /// Writes a request on behalf of the current caller.
+    ///
+    /// @param response creates the response from the revision after the request was applied
     private <A> CompletableFuture<A> write(CoordinationRequest request, Function<Long, A> response) {
         return access.write(
                 currentCaller(), request, CoordinationResponse.Done.class, (_, revision) -> response.apply(revision));

@@ -14,7 +14,8 @@ import io.althing.platform.read.StateAccess;
 import io.althing.store.data.Bytes;
 import io.grpc.stub.StreamObserver;
 
-/// althing.v1.RateLimits.
+/// Implements the gRPC service `althing.v1.RateLimits`, which grants permits of cluster-wide rate
+/// limits.
 public final class RateLimitsService extends RateLimitsGrpc.RateLimitsImplBase {
     private final StateAccess<CoordinationRequest> access;
 

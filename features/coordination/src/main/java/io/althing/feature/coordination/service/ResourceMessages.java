@@ -22,15 +22,16 @@ import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
 
-/// Converts messages to requests of the coordination state machine, and its state to messages.
+/// Converts gRPC messages to requests of the coordination state machine, and converts its state to
+/// gRPC messages.
 ///
-/// An invalid message is refused as [CoordinationReason#INVALID].
+/// An invalid message is rejected with [CoordinationReason#INVALID].
 final class ResourceMessages {
     private final KeyspaceView keys;
     private final RevisionTimes times;
     private final long nowMillis = System.currentTimeMillis();
 
-    /// Creates a converter for one state.
+    /// Creates a converter that reads from one state of the store.
     ResourceMessages(KeyspaceView keys, RevisionTimes times) {
         this.keys = keys;
         this.times = times;
@@ -55,7 +56,8 @@ final class ResourceMessages {
         return new OwnerId(claimant.getSession(), claimant.getOwner());
     }
 
-    /// Returns the number of a request. Without a number, a client could not safely repeat it.
+    /// Checks that a request has a number, and returns the number. Without a number, the client
+    /// could not retry the request safely.
     static long requestNumber(long request) {
         require(request != 0, "the request has no number: give each request of a claimant a new one");
         return request;
@@ -74,7 +76,8 @@ final class ResourceMessages {
         return new ResourceRequest(type, Bytes.utf8(resource.getName()), isExclusive ? ResourceRequest.ALL : permits);
     }
 
-    /// Checks a name for a read. The names in a write are checked before it is proposed.
+    /// Validates a name in a read request and converts it to bytes. The names in write requests are
+    /// validated before the write is proposed.
     static Bytes name(String text) {
         Bytes name = Bytes.utf8(text);
         ResourceId.validateName(name);
@@ -105,7 +108,9 @@ final class ResourceMessages {
         return times.firstSeenMillis(revision, nowMillis);
     }
 
-    /// @param limit at most so many holders and so many waiting owners
+    /// Returns the holders and waiters of a resource as a message.
+    ///
+    /// @param limit the maximum number of holders, and also of waiters, in the message
     ResourceState state(ResourceId resource, int limit) {
         var queries = new CoordinationQueries(keys);
         var status = queries.status(resource, limit);

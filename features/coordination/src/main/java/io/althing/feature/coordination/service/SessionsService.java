@@ -43,7 +43,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// althing.v1.Sessions. A session is a lease with a label, a lock delay and the user who opened it.
+/// Implements the gRPC service `althing.v1.Sessions`. A session is a lease with a label, a lock
+/// delay and the user who opened it.
 public final class SessionsService extends SessionsGrpc.SessionsImplBase {
     private static final long DEFAULT_TTL_SECONDS = 30;
 
@@ -60,8 +61,8 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
         this.access = context.access(CoordinationModule.MACHINE);
     }
 
-    /// Returns the permission to renew a lease, which may be a session. No caller may renew a lease that
-    /// a state machine has granted for itself.
+    /// Returns the permission that is needed to renew a lease or a session. No caller may renew a
+    /// lease that a state machine has created for its own use, such as a timer.
     public static ReadPermission toRenew(Member member, long lease) {
         return (authorizer, caller) -> {
             KeyspaceView keys = member.store().keys(CoordinationModule.NUMBER);
@@ -81,7 +82,7 @@ public final class SessionsService extends SessionsGrpc.SessionsImplBase {
                     request.getLockDelaySeconds(),
                     request.getLabel(),
                     Objects.requireNonNullElse(caller.user(), ""));
-            // An invalid request must not leave a lease behind.
+            // Validate first, so that an invalid request does not leave a lease behind.
             description.validate();
             Command.GrantLease grant = LeaseRules.grant(
                     member, caller, id, request.getTtlSeconds() == 0 ? DEFAULT_TTL_SECONDS : request.getTtlSeconds());

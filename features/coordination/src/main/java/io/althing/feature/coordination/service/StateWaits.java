@@ -22,8 +22,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Lets unary calls wait for the state. They look at it on the thread that applies the log, because
-/// another thread would take longer to wake up, and could miss a state that does not last.
+/// Lets unary calls wait until the replicated state fulfils a condition. The condition is checked
+/// on the thread that applies the log. Another thread would take longer to wake up, and could miss
+/// a short-lived state.
 final class StateWaits {
     private final ProtocolContext context;
     private final StateAccess<CoordinationRequest> access;
@@ -33,10 +34,12 @@ final class StateWaits {
         this.access = context.access(CoordinationModule.MACHINE);
     }
 
-    /// Passes the latest state to `check` whenever a range may have changed, until the call ends.
+    /// Calls `check` with the latest state whenever the range may have changed, until the call
+    /// ends.
     ///
-    /// @param after the revision up to which the range is known
-    /// @param guard begins to guard the caller's permission, and returns what ends that
+    /// @param after the revision up to which the caller already knows the range
+    /// @param guard starts monitoring the caller's permission, and returns an action that stops the
+    ///     monitoring
     void follow(
             WaitingCall<?> call, KeyRange range, long after, Supplier<Runnable> guard, Consumer<KeyspaceView> check) {
         call.hold(() -> {
@@ -49,7 +52,7 @@ final class StateWaits {
         });
     }
 
-    /// As [#follow], for a call that counts as a watch of its user.
+    /// Does the same as [#follow], and also counts the call among its user's watches.
     private void watch(
             Caller caller,
             WaitingCall<?> call,
@@ -81,12 +84,13 @@ final class StateWaits {
         return new ChangeFeed(member.store().watches(CoordinationModule.NUMBER), executor, range, after + 1, listener);
     }
 
-    /// Serves a call that waits for a condition and changes nothing.
+    /// Serves a read-only call that waits until a condition holds or its time limit is reached.
     ///
-    /// @param name what the caller must be allowed to read
+    /// @param name the name that the caller must be allowed to read
     /// @param range the keys on which the condition depends
-    /// @param waitMillis 0 does not wait, a negative value waits without limit
-    /// @param response converts the state at the end, whether the condition holds or not
+    /// @param waitMillis the time limit; 0 responds at once, and a negative value means no limit
+    /// @param response builds the response from a state, whether or not the condition holds in it
+    /// @param isReached tests whether the condition holds in a response
     <A> void await(
             Bytes name,
             KeyRange range,

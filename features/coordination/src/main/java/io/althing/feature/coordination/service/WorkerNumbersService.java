@@ -16,7 +16,8 @@ import io.althing.store.data.Bytes;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 
-/// althing.v1.WorkerNumbers.
+/// Implements the gRPC service `althing.v1.WorkerNumbers`, which assigns unique numbers to the
+/// generators of ids.
 public final class WorkerNumbersService extends WorkerNumbersGrpc.WorkerNumbersImplBase {
     private final StateAccess<CoordinationRequest> access;
 

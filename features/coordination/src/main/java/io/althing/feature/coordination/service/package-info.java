@@ -1,4 +1,4 @@
-/// The native API of sessions, locks, counters, worker numbers and rate limits.
+/// Implements the native gRPC API for sessions, locks, counters, worker numbers and rate limits.
 @NullMarked
 package io.althing.feature.coordination.service;
 

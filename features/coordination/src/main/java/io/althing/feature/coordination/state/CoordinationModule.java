@@ -31,7 +31,7 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
         super(NUMBER, "coordination", CoordinationRequest.class, CoordinationTables.ALL);
     }
 
-    /// Each request reads several small values.
+    /// Keeps the whole keyspace in memory, because each request reads several small values.
     @Override
     public KeyspaceOptions keyspaceOptions() {
         return KeyspaceOptions.RESIDENT;
@@ -63,7 +63,8 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
         };
     }
 
-    /// Returns the session that makes a request; 0 for a request without one.
+    /// Returns the session on whose behalf the request is made, or 0 if the request needs no
+    /// session.
     private static long sessionOf(CoordinationRequest request) {
         return switch (request) {
             case CoordinationRequest.DescribeSession ask -> ask.session();

@@ -30,18 +30,26 @@ public final class CoordinationQueries {
         this.keys = keys;
     }
 
-    /// @param exclusive how often it was acquired exclusively
-    /// @param shared units held together with other owners
-    /// @param request the owner's last request for it
+    /// An owner that holds a resource.
+    ///
+    /// @param exclusive how many times the owner has acquired the resource exclusively without
+    ///     releasing it
+    /// @param shared the number of units that the owner holds in shared mode
+    /// @param request the number of the owner's latest request for this resource
     public record Holder(OwnerId ownerId, long token, int exclusive, int shared, long request, Bytes value) {}
 
-    /// @param request that waits
-    /// @param units [ResourceRequest#ALL] for exclusive access
+    /// An owner that waits for a resource.
+    ///
+    /// @param request the number of the waiting request
+    /// @param units the number of requested units; [ResourceRequest#ALL] for exclusive access
     public record QueuedOwner(OwnerId ownerId, long place, long request, int units, int priority) {}
 
-    /// @param permits of a semaphore; the size of a barrier; else 0
-    /// @param holders the first ones
-    /// @param inLine the first waiting owners, in the order in which they are served
+    /// The holders and waiters of a resource.
+    ///
+    /// @param permits the permits of a semaphore or the size of a barrier; 0 for other resources
+    /// @param holders the holders, up to the requested limit
+    /// @param inLine the waiting owners in the order in which they will be served, up to the
+    ///     requested limit
     public record ResourceStatus(
             int permits, int holdersCount, int waitingCount, List<Holder> holders, List<QueuedOwner> inLine) {
         public ResourceStatus {
@@ -50,7 +58,9 @@ public final class CoordinationQueries {
         }
     }
 
-    /// @param limit at most so many holders and so many waiting owners
+    /// Returns the holders and waiters of a resource.
+    ///
+    /// @param limit the maximum number of holders, and also of waiters, to list
     public ResourceStatus status(ResourceId resource, int limit) {
         ResourceUsage usage = RESOURCES.get(keys, resource);
         if (usage == null) {
@@ -77,7 +87,8 @@ public final class CoordinationQueries {
         return new ResourceStatus(permits, usage.holders(), usage.waiting(), holders, inLine);
     }
 
-    /// Returns whether the request would wait behind at least so many others now.
+    /// Returns whether the request, if it were applied now, would have to wait behind at least
+    /// `others` requests.
     public boolean mustWaitBehind(CoordinationRequest.Acquire ask, int others) {
         if (!ask.options().waits() || ask.options().barges() || ask.options().priority() != 0) {
             return false;
@@ -86,14 +97,15 @@ public final class CoordinationQueries {
                 .anyMatch(each -> usage(each.id()).waiting() >= others && hold(each.id(), ask.ownerId()) == null);
     }
 
-    /// Numbers of sessions, holds, waiting owners, counters and worker numbers.
+    /// The total numbers of sessions, holds, waiting owners, counters and worker numbers.
     ///
-    /// @param holds owners that hold something, once for each resource
-    /// @param waiting owners with a waiting request
-    /// @param workers worker numbers that were ever taken
+    /// @param holds the number of holders, where an owner counts once for each resource that it
+    ///     holds
+    /// @param waiting the number of owners with a waiting request
+    /// @param workers the number of worker numbers that were ever assigned
     public record Totals(int sessions, int holds, int waiting, int counters, int workers) {}
 
-    /// Costs little, however many there are.
+    /// Returns the totals. This is cheap even if the tables are large.
     public Totals totals() {
         return new Totals(
                 SESSIONS.all().count(keys),
@@ -134,13 +146,15 @@ public final class CoordinationQueries {
         return description == null ? "" : description.label();
     }
 
-    /// Returns the user of a session; null if it is no session or the user is not known.
+    /// Returns the user who opened a session; null if the session does not exist or its user is not
+    /// known.
     public @Nullable String userOf(long session) {
         var description = SESSIONS.get(keys, session);
         return description == null || description.user().isEmpty() ? null : description.user();
     }
 
-    /// Returns the revision of the last forced release of a session; 0 if there was none.
+    /// Returns the revision at which a resource of this session was last released by force; 0 if
+    /// that never happened.
     public long forcedReleaseRevision(long session) {
         var row = FORCED_RELEASES.row(keys, session);
         return row == null ? 0 : row.modRevision();
@@ -152,13 +166,15 @@ public final class CoordinationQueries {
         return hold != null && hold.token() == token;
     }
 
-    /// Returns the user who released by force what the owner held with this token: empty if the user
-    /// is not known; null if there was no forced release, or it is not stored any more.
+    /// Returns the user who forcibly released the owner's hold with this token. The result is empty
+    /// if the user is not known. It is null if the hold was not released by force, or if that
+    /// release is no longer stored.
     public @Nullable String forceReleasedBy(ResourceId resource, OwnerId who, long token) {
         return ForcedReleases.of(keys, who.session()).releasedBy(resource, who, token);
     }
 
-    /// Returns the names that a lease holds, waits for, or has worker numbers of.
+    /// Returns the names of the resources that a lease holds or waits for, and of the pools in
+    /// which it has worker numbers.
     List<Bytes> namesOf(long lease) {
         var names = new ArrayList<Bytes>();
         if (TIMERS.get(keys, lease) instanceof CoordinationRequest.Acquire timed) {
@@ -188,7 +204,8 @@ public final class CoordinationQueries {
         return HOLDS.get(keys, new HoldKey(resource, who));
     }
 
-    /// Returns the response to a request that was granted already; null if it was not.
+    /// Returns the `Granted` response if the owner holds all these resources through this request,
+    /// and null otherwise.
     @Nullable
     CoordinationResponse granted(OwnerId who, long request, List<ResourceRequest> resources) {
         var tokens = new ArrayList<Long>();

@@ -17,20 +17,22 @@ public sealed interface CoordinationRequest extends Validated {
 
     int VALUE_BYTES_MAX = 64 << 10;
 
-    /// The longest hold or lock delay: ten years.
+    /// The maximum hold time and the maximum lock delay: ten years.
     long SECONDS_MAX = 315_360_000L;
 
-    /// Returns the names that the request affects. A caller needs the permission to write each.
+    /// Returns the names that the request affects. The caller needs the write permission for each
+    /// of them.
     List<Bytes> names();
 
     @Override
     default void validate() {}
 
-    /// Sets lock delay, label and user of a session, whose lease exists.
+    /// Sets the lock delay, the label and the user of a session. The session's lease must exist.
     ///
-    /// @param lockDelaySeconds how long its resources stay locked after it expires; 0 for no delay
-    /// @param label for operators: which program this is
-    /// @param user empty if it is not known
+    /// @param lockDelaySeconds how long the session's resources stay locked after it expires; 0 for
+    ///     no delay
+    /// @param label a text that tells operators which program owns the session
+    /// @param user the user who opened the session; empty if the user is not known
     record DescribeSession(long session, long lockDelaySeconds, String label, String user)
             implements CoordinationRequest {
         public DescribeSession(long session, long lockDelaySeconds, String label) {
@@ -51,12 +53,12 @@ public sealed interface CoordinationRequest extends Validated {
         }
     }
 
-    /// Acquires all resources at once, or waits until that is possible.
+    /// Acquires all the resources at once, or waits until that is possible.
     ///
-    /// @param request identifies the request among those of its owner: the same one again has no
-    ///     further effect
-    /// @param options how to wait and hold
-    /// @param value of an election, for its observers; else empty
+    /// @param request a number that identifies the request among those of its owner; repeating the
+    ///     request with the same number has no further effect
+    /// @param options whether to wait, and how long to hold the resources
+    /// @param value the value that the observers of an election see; empty for other resources
     record Acquire(OwnerId ownerId, long request, List<ResourceRequest> resources, AcquireOptions options, Bytes value)
             implements CoordinationRequest {
         public Acquire {
@@ -75,11 +77,16 @@ public sealed interface CoordinationRequest extends Validated {
         }
     }
 
-    /// @param waits whether to wait in the queue; else the response is [CoordinationResponse.Busy]
-    /// @param barges whether to overtake waiting requests if the resource is free
-    /// @param priority waiting requests of higher priority are served first
-    /// @param holdSeconds released automatically after this time; 0 for never
-    /// @param permits to create a semaphore or barrier with; 0 if it must exist
+    /// The options of an [Acquire] request.
+    ///
+    /// @param waits whether to wait in the queue if the resources are not available; otherwise the
+    ///     response is [CoordinationResponse.Busy]
+    /// @param barges whether to overtake waiting requests if the resources are available
+    /// @param priority waiting requests with a higher priority are served first
+    /// @param holdSeconds the time after which the resources are released automatically; 0 for no
+    ///     limit
+    /// @param permits the size with which a missing semaphore or barrier is created; 0 if it must
+    ///     exist already
     record AcquireOptions(boolean waits, boolean barges, int priority, long holdSeconds, int permits)
             implements Validated {
         public static final AcquireOptions WAIT = new AcquireOptions(true, false, 0, 0, 0);
@@ -96,10 +103,10 @@ public sealed interface CoordinationRequest extends Validated {
         }
     }
 
-    /// Releases all resources.
+    /// Releases all the listed resources.
     ///
-    /// @param isRetry whether the request may have been applied already; resources that are not
-    ///     held any more are then no error
+    /// @param isRetry whether the request may have been applied already; if so, a resource that is
+    ///     no longer held is not an error
     record Release(OwnerId ownerId, long request, List<ResourceRequest> resources, boolean isRetry)
             implements CoordinationRequest {
         public Release {
@@ -117,11 +124,13 @@ public sealed interface CoordinationRequest extends Validated {
         }
     }
 
-    /// Cancels a waiting request. It is also refused if it arrives later, while its session lasts. If a
-    /// part of it was granted and then released by force, the rest is released.
+    /// Cancels an [Acquire] request. If that request arrives only after the cancellation, it is not
+    /// executed, as long as the session lasts. If the request was granted and some of its resources
+    /// were then released by force, the other resources are released too.
     ///
-    /// @param resources as in the request
-    /// @param releasesIfGranted whether to release what was granted meanwhile
+    /// @param resources the resources of the request that is cancelled
+    /// @param releasesIfGranted whether to release the resources if the request has been granted in
+    ///     the meantime
     record Cancel(OwnerId ownerId, long request, List<ResourceRequest> resources, boolean releasesIfGranted)
             implements CoordinationRequest {
         public Cancel {
@@ -139,7 +148,8 @@ public sealed interface CoordinationRequest extends Validated {
         }
     }
 
-    /// Changes the value of an election that the owner holds.
+    /// Changes the value that observers see for an election. The owner must be the leader of that
+    /// election.
     record Proclaim(OwnerId ownerId, Bytes election, Bytes value) implements CoordinationRequest {
         @Override
         public void validate() {
@@ -155,8 +165,10 @@ public sealed interface CoordinationRequest extends Validated {
 
     /// Changes a counter.
     ///
-    /// @param request identifies the request among those of all clients: choose a random number
-    /// @param expected the required value, for [CounterChange#COMPARE_AND_SET]
+    /// @param request a random number that identifies the request among those of all clients, so
+    ///     that a retry has no further effect
+    /// @param expected the value that the counter must have; used only by
+    ///     [CounterChange#COMPARE_AND_SET]
     record ChangeCounter(Bytes name, long request, CounterChange counterChange, long operand, long expected)
             implements CoordinationRequest {
         @Override
@@ -182,10 +194,10 @@ public sealed interface CoordinationRequest extends Validated {
         COUNT_DOWN
     }
 
-    /// Acquires a worker number that no other owner has; the same one again, if the owner has one
-    /// already.
+    /// Acquires a worker number that no other owner has in the pool. If the owner already has a
+    /// number in the pool, the response contains that number.
     ///
-    /// @param limit worker numbers are below this
+    /// @param limit the exclusive upper bound of the worker number
     record AcquireWorkerNumber(OwnerId ownerId, Bytes pool, int limit) implements CoordinationRequest {
         @Limit(of = "permits of a semaphore")
         public static final int LIMIT_MAX = 1 << 16;
@@ -202,10 +214,11 @@ public sealed interface CoordinationRequest extends Validated {
         }
     }
 
-    /// Extends the time up to which ids may be made with a worker number.
+    /// Extends the time up to which the owner may generate ids with its worker number.
     ///
-    /// @param untilMillis since 1970; an earlier time than before has no effect
-    /// @param isRelease whether to release the number
+    /// @param untilMillis the new end of that time, in milliseconds since 1970; a time before the
+    ///     current end has no effect
+    /// @param isRelease whether to release the worker number as well
     record RenewWorkerNumber(OwnerId ownerId, Bytes pool, int number, long untilMillis, boolean isRelease)
             implements CoordinationRequest {
         @Override
@@ -219,9 +232,10 @@ public sealed interface CoordinationRequest extends Validated {
         }
     }
 
-    /// Takes permits of a rate limit, as many as are available.
+    /// Takes as many permits from a rate limit as are available, up to `wanted`. The request never
+    /// waits.
     ///
-    /// @param wanted at most so many
+    /// @param wanted the maximum number of permits to take
     record TakePermits(Bytes name, Rate rate, long wanted) implements CoordinationRequest {
         @Override
         public void validate() {
@@ -235,7 +249,9 @@ public sealed interface CoordinationRequest extends Validated {
         }
     }
 
-    /// @param permits in each period
+    /// The rate and the burst size of a rate limit.
+    ///
+    /// @param permits the number of permits that become available in each period
     /// @param burst the largest number of permits that can be taken at once after a pause
     record Rate(long permits, long periodMillis, long burst) implements Validated {
         static final long MAX = 1_000_000_000L;
@@ -250,10 +266,10 @@ public sealed interface CoordinationRequest extends Validated {
         }
     }
 
-    /// Changes the number of permits of a semaphore. Permits that are held beyond it stay held
-    /// until they are released.
+    /// Changes the number of permits of a semaphore. If more permits are held than the new number,
+    /// they stay held until their owners release them.
     ///
-    /// @param semaphore its units are the permits
+    /// @param semaphore the semaphore; its `units` are the new number of permits
     record ResizeSemaphore(ResourceRequest semaphore) implements CoordinationRequest {
         @Override
         public void validate() {
@@ -266,11 +282,12 @@ public sealed interface CoordinationRequest extends Validated {
         }
     }
 
-    /// Releases what another owner holds of one resource.
+    /// Forcibly releases another owner's hold on one resource.
     ///
     /// @param ownerId the holder
-    /// @param token of that hold: one that was acquired later is not released
-    /// @param by the user who does it, for the notification of the holder; empty if it is not known
+    /// @param token the fencing token of the hold; a hold with another token is not released
+    /// @param by the user who forces the release, which is reported to the holder; empty if the
+    ///     user is not known
     record ForceRelease(OwnerId ownerId, ResourceId resource, long token, String by) implements CoordinationRequest {
         public ForceRelease(OwnerId who, ResourceId resource, long token) {
             this(who, resource, token, "");

@@ -5,43 +5,55 @@ import java.util.List;
 
 /// The response to a [CoordinationRequest] that was not refused.
 public sealed interface CoordinationResponse extends ModuleResponse {
-    /// All resources are held.
+    /// The owner now holds all requested resources.
     ///
-    /// @param tokens the fencing token of each resource, in the order of the request: greater than
-    ///     those of all earlier holders
+    /// @param tokens the fencing token of each resource, in the order of the request; a token is
+    ///     greater than the tokens of all earlier holders
     record Granted(List<Long> tokens) implements CoordinationResponse {
         public Granted {
             tokens = List.copyOf(tokens);
         }
     }
 
-    /// In the queue. When its row of [CoordinationTables#WAITS] is deleted,
-    /// the request was granted or cancelled.
+    /// The request is waiting in the queue. Its row in [CoordinationTables#WAITS] is deleted when
+    /// the request is granted or cancelled.
     ///
-    /// @param place the revision of the request: earlier ones are served first
+    /// @param place the revision at which the request was queued; among requests of the same
+    ///     priority, the lowest is served first
     record Waiting(long place) implements CoordinationResponse {}
 
-    /// Not available without waiting.
+    /// The resources are not available, and the request chose not to wait.
     record Busy() implements CoordinationResponse {}
 
-    /// @param isHeld whether some of it is still held, as it was acquired more than once
+    /// The release succeeded.
+    ///
+    /// @param isHeld whether the owner still holds one of the resources, for example because it had
+    ///     acquired it more than once
     record Released(boolean isHeld) implements CoordinationResponse {}
 
-    /// Neither waits nor holds.
+    /// The request was cancelled: it is not waiting, and it holds nothing.
     record Cancelled() implements CoordinationResponse {}
 
-    /// @param before the value before
-    /// @param after the value now
-    /// @param isDone whether the condition held; without one it always does
+    /// The result of a change of a counter.
+    ///
+    /// @param before the value before the request
+    /// @param after the value after the request
+    /// @param isDone false if a compare-and-set found another value; true in all other cases
     record CounterChanged(long before, long after, boolean isDone) implements CoordinationResponse {}
 
-    /// @param number held until the session ends or it is released
-    /// @param reservedMillis new ids with this number must have a later time, in milliseconds since
-    ///     1970, as ids up to this one may exist; 0 if there are none
+    /// The owner has a worker number.
+    ///
+    /// @param number the worker number, which the owner keeps until it releases the number or its
+    ///     session ends
+    /// @param reservedMillis the time, in milliseconds since 1970, up to which ids with this number
+    ///     may exist; a new owner must generate ids with later times. 0 if there are no such ids
     record WorkerNumberGranted(int number, long reservedMillis) implements CoordinationResponse {}
 
-    /// @param granted 0 or more
-    /// @param waitMillis until the next permit is available; 0 if all were granted
+    /// The result of taking permits from a rate limit.
+    ///
+    /// @param granted the number of permits that were granted, which may be 0
+    /// @param waitMillis the time until the next permit is available; 0 if all requested permits
+    ///     were granted
     record PermitsTaken(long granted, long waitMillis) implements CoordinationResponse {}
 
     record Done() implements CoordinationResponse {}

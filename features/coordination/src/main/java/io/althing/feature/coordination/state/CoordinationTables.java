@@ -5,10 +5,10 @@ import io.althing.platform.state.Table;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
-/// The tables of this feature. A session is the id of its lease.
+/// The tables of [CoordinationModule]. A session is identified by the id of its lease.
 ///
-/// [LockManager] writes [#SESSION_HOLDS] and [#QUEUES] itself. As declared indexes they would cost
-/// each hand-over of a lock further reads.
+/// [#SESSION_HOLDS] and [#QUEUES] are indexes that [LockManager] maintains by hand. If they were
+/// declared as indexes, each handover of a lock would need additional reads.
 public final class CoordinationTables {
     public record HoldKey(ResourceId resource, OwnerId ownerId) {}
 
@@ -18,11 +18,16 @@ public final class CoordinationTables {
         }
     }
 
-    /// @param rank the negated priority, so that the highest one comes first
-    /// @param place the revision of the request
+    /// The key of a waiting request in the queue of one resource. The keys sort in the order in
+    /// which the requests are served.
+    ///
+    /// @param rank the negated priority, so that the highest priority comes first
+    /// @param place the revision at which the request was queued
     public record QueueKey(ResourceId resource, long rank, long place) {}
 
-    /// @param user empty if it is not known
+    /// The settings of a session that its lease does not have.
+    ///
+    /// @param user the user who opened the session; empty if the user is not known
     public record SessionDescription(long lockDelaySeconds, String label, String user) {}
 
     record WorkerKey(Bytes pool, int number) {}
@@ -39,14 +44,19 @@ public final class CoordinationTables {
     /// The waiting owners of each resource, in the order in which they are served.
     public static final Table<QueueKey, OwnerId> QUEUES = Table.of(4, "queues", QueueKey.class, OwnerId.class);
 
-    /// The waiting request of each owner. It is deleted when it is granted or cancelled.
+    /// The waiting request of each owner. The row is deleted when the request is granted or
+    /// cancelled.
     public static final Table<OwnerId, QueuedRequest> WAITS = Table.of(5, "waits", OwnerId.class, QueuedRequest.class);
 
     /// The number of each owner's last cancelled request.
     static final Table<OwnerId, Long> CANCELLED = Table.of(6, "cancelled", OwnerId.class, Long.class);
 
-    /// For each lease that limits a hold, the request whose resources are released when it ends. If the
-    /// lease is the owner of the request, the queues of its resources advance instead.
+    /// The timers, keyed by the lease that implements them. There are two kinds:
+    ///
+    /// - The timer of a hold with a time limit. When its lease ends, the resources of the stored
+    ///   request are released.
+    /// - A timer of [LaterGrants], whose stored request has the lease itself as its owner. When its
+    ///   lease ends, the queues of the request's resources advance.
     static final Table<Long, CoordinationRequest.Acquire> TIMERS =
             Table.of(7, "timers", Long.class, CoordinationRequest.Acquire.class);
 
@@ -61,7 +71,8 @@ public final class CoordinationTables {
     public static final Table<Bytes, Counters.Counter> COUNTERS =
             Table.of(11, "counters", Bytes.class, Counters.Counter.class);
 
-    /// When each rate limit has all its permits again, in microseconds since 1970.
+    /// For each rate limit, the time at which all its permits are available again, in microseconds
+    /// since 1970.
     static final Table<Bytes, Long> RATES = Table.of(12, "rates", Bytes.class, Long.class);
 
     static final Table<SessionWorker, Empty> SESSION_WORKERS = Table.ofKeys(13, "session workers", SessionWorker.class);

@@ -10,18 +10,22 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Counters. Atomic numbers, sequences, segments of ids, latches and simple barriers are all
-/// counters: they differ in how they are changed and what clients wait for.
+/// Reads and changes counters. Atomic numbers, sequences, segments of ids, latches and simple
+/// barriers are all counters. They differ only in how clients change them and in what clients wait
+/// for.
 ///
-/// A counter stores its last requests with their results, so that a repeated one has no further
-/// effect; after so many others it is forgotten.
+/// A counter remembers its 64 most recent changes with their results, so that a retried request has
+/// no further effect. A request that is retried after more changes than that is applied again.
 public final class Counters {
-    /// Clients repeat a request within seconds, and few share one counter at that rate.
+    /// The number of recent changes that a counter remembers. Clients retry a request within
+    /// seconds, and few counters change this often in that time.
     static final int REMEMBERED = 64;
 
     record Past(long request, long before, long after) {}
 
-    /// @param pasts the newest first
+    /// The stored form of a counter.
+    ///
+    /// @param pasts the most recent changes, the newest first
     public record Counter(long number, List<Past> pasts) {
         static final Counter NEW = new Counter(0, List.of());
 

@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The forced releases of a session, for the client that renews it. They are stored with the session,
-/// so that each member can report them, again if a response was lost.
+/// The recent forced releases of one session's holds, which are reported to the client that renews
+/// the session. They are part of the replicated state, so any member can report them, and can do so
+/// again if a response was lost.
 ///
-/// The revision of this row shows that there are new ones. The holds show what was released; this
-/// row only adds by whom, so it may drop the oldest.
+/// A new revision of this row tells the client that there are new forced releases. The holds
+/// themselves show which resources were lost. This row adds only who released them, so it may drop
+/// its oldest entries.
 ///
-/// @param releases the newest last
+/// @param releases the forced releases, the newest last
 record ForcedReleases(List<CoordinationRequest.ForceRelease> releases) {
-    /// So many are stored for a session.
+    /// The maximum number of forced releases that are stored for one session.
     private static final int RELEASES_MAX = 64;
 
     ForcedReleases {

@@ -8,14 +8,16 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 
-/// Lets queues advance in a later entry, when a command has spent its budget. A timer that owns itself
-/// and holds nothing names the resources. Until it ends, new requests queue behind those that wait.
+/// Postpones granting waiting requests to a later log entry when a command has used up its work
+/// budget. The affected resources are stored in a timer: a short lease that holds nothing. When the
+/// timer ends, their queues advance. Until then, new requests queue behind the waiting ones.
 final class LaterGrants {
     private static final Duration DELAY = Duration.ofMillis(1);
 
     private LaterGrants() {}
 
-    /// Moves the resources whose queues may advance out of `changed`.
+    /// Starts a timer for the resources in `changed` that have waiting requests, and clears
+    /// `changed`.
     static void schedule(Collection<ResourceId> changed, Workspace keys) {
         var queries = new CoordinationQueries(keys);
         List<ResourceRequest> left = changed.stream()
@@ -31,7 +33,8 @@ final class LaterGrants {
         }
     }
 
-    /// Returns whether a row of [CoordinationTables#TIMERS] is from [#schedule].
+    /// Returns whether a row of [CoordinationTables#TIMERS] was created by [#schedule], and not for
+    /// a hold with a time limit.
     static boolean isTimer(long lease, Acquire timed) {
         return timed.ownerId().session() == lease;
     }

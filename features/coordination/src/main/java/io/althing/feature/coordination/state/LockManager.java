@@ -27,25 +27,29 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Holds and queues: the basis of locks, read-write locks, semaphores, elections, and requests for
-/// several of them at once.
+/// Manages the holds and queues of resources. This is the basis of locks, read-write locks,
+/// semaphores, elections, and of requests for several of them at once.
 ///
-/// A resource has units. A request for several resources gets all of them in one step, or waits in
-/// the queue of each. It is granted when it is the first in all of them and all have enough free
-/// units. Queues are in the order of priority, then of the log, so one waiting request is first in
-/// all of its queues: there are no deadlocks between waiting requests.
+/// Each resource has a number of units. A request for several resources gets all of them in one
+/// step, or waits in the queue of each. A waiting request is granted when it is first in all its
+/// queues and all its resources have enough free units.
+///
+/// All queues have the same order: by priority, and then by position in the log. So some waiting
+/// request is always first in all of its queues, and waiting requests cannot deadlock each other.
 final class LockManager {
-    /// A longer queue would take memory on every member.
+    /// The length of a queue is limited because the queue takes memory on every member.
     @Limit(of = "requests that wait for one lock, semaphore, election or barrier")
     private static final int WAITING_MAX = 100_000;
 
-    /// So many cancelled requests of a session are stored, each of another owner.
+    /// The maximum number of cancelled requests that are stored for one session. Only the latest
+    /// one of each owner is stored.
     private static final int CANCELLED_MAX = 64;
 
     private final Workspace keys;
     private final CoordinationQueries queries;
 
-    /// Resources whose queue may advance before the command ends.
+    /// The resources that have changed during this command, so that their waiting requests may now
+    /// be grantable.
     private final ArrayDeque<ResourceId> changed = new ArrayDeque<>();
 
     LockManager(Workspace keys) {
@@ -76,7 +80,7 @@ final class LockManager {
         ask.resources().forEach(wanted -> requirePossible(wanted, ask));
         SessionSize.require(keys, ask.ownerId().session(), ask.resources().size());
         if (ask.resources().size() > 1) {
-            // Some of the resources were released by force: the request acquires all of them again.
+            // If this is a retry and some resources were released by force, release the rest and start again.
             releaseRest(ask.ownerId(), ask.request(), ask.resources());
         }
         if (queued != null) {
@@ -90,7 +94,8 @@ final class LockManager {
         return ask.options().waits() ? enqueue(ask) : new CoordinationResponse.Busy();
     }
 
-    /// Otherwise an owner could be told that it has exclusive access, while it has shared access.
+    /// Rejects a request that reuses the number of a different request. Otherwise an owner could be
+    /// told that it has exclusive access when it has only shared access.
     private static void requireRepetition(boolean isSame) {
         if (!isSame) {
             throw Refusal.Kind.INVALID_ARGUMENT.because(
@@ -167,7 +172,7 @@ final class LockManager {
             putUsage(wanted.id(), usageOrNew(wanted, ask).withWaiting(1));
         }
         if (ask.options().priority() != 0) {
-            // It may have overtaken a request that waits for more units.
+            // The new request may be grantable now, if it has overtaken a request that waits for more units.
             ask.resources().forEach(each -> changed.add(each.id()));
             grantWaiting();
         }
@@ -184,7 +189,8 @@ final class LockManager {
         }
     }
 
-    /// Grants all requests that can be granted now. Each grant marks its resources as changed again.
+    /// Grants the waiting requests of all changed resources, as far as possible. Each grant marks
+    /// its resources as changed again, so that the next request in each queue is tried too.
     private void grantWaiting() {
         for (ResourceId resource = changed.poll(); resource != null; resource = changed.poll()) {
             var next = firstOwner(resource) instanceof OwnerId who ? WAITS.get(keys, who) : null;
@@ -198,7 +204,7 @@ final class LockManager {
         }
     }
 
-    /// Returns the owner that is served next; null if none waits.
+    /// Returns the owner that is first in the resource's queue, or null if the queue is empty.
     private @Nullable OwnerId firstOwner(ResourceId resource) {
         var first = QUEUES.where(resource).first(keys);
         return first == null ? null : first.value();
@@ -236,7 +242,7 @@ final class LockManager {
         reduce(resource, who, hold, new ResourceHold(hold.token(), 0, 0, hold.request(), 0, Bytes.EMPTY));
     }
 
-    /// Releases what is left of the resources that this request acquired.
+    /// Releases the resources that the owner still holds through this request.
     private void releaseRest(OwnerId who, long request, List<ResourceRequest> resources) {
         for (ResourceRequest each : resources) {
             var hold = queries.hold(each.id(), who);
@@ -247,7 +253,7 @@ final class LockManager {
         grantWaiting();
     }
 
-    /// Ends a timer if it has nothing left to release.
+    /// Cancels the timer of a hold time, unless one of the timer's resources is still held.
     private void stopTimer(long timer) {
         Acquire ask = TIMERS.get(keys, timer);
         if (ask != null && ask.resources().stream().allMatch(each -> timedHold(each, ask, timer) == null)) {
@@ -278,7 +284,8 @@ final class LockManager {
         return cancelled(ask);
     }
 
-    /// Stores a cancellation, because the request may still arrive later and must be refused then.
+    /// Records the cancellation and returns its response. The cancelled request may still arrive
+    /// later, and must not be executed then.
     private CoordinationResponse cancelled(CoordinationRequest.Cancel ask) {
         long session = ask.ownerId().session();
         if (isSession(session)) {
@@ -322,7 +329,8 @@ final class LockManager {
         return new CoordinationResponse.Done();
     }
 
-    /// A lease has ended: that of a session, or the timer of a hold.
+    /// Handles the end of a lease, which may be a session, the timer of a hold, or a timer of
+    /// [LaterGrants].
     void leaseEnded(long lease, boolean isExpiry) {
         Acquire timed = TIMERS.get(keys, lease);
         if (timed != null && LaterGrants.isTimer(lease, timed)) {
@@ -350,12 +358,12 @@ final class LockManager {
         var held = SESSION_HOLDS.where(session).keys(keys, Integer.MAX_VALUE);
         var description = SESSIONS.get(keys, session);
         long delaySeconds = description == null || !isExpiry ? 0 : description.lockDelaySeconds();
-        // A lease that no client renews keeps the resources of the session locked.
+        // During the lock delay, a new lease that no client renews takes over the session's holds.
         long heir = delaySeconds > 0 && !held.isEmpty() ? keys.grantLease(Duration.ofSeconds(delaySeconds)) : 0;
         for (SessionHold each : held) {
             var hold = Objects.requireNonNull(queries.hold(each.resource(), each.ownerId()));
             if (hold.timer() != 0) {
-                // Otherwise each hold of a timer would look at all its others.
+                // End the timer now. Otherwise releasing each of its holds would check all its other holds.
                 TIMERS.delete(keys, hold.timer());
                 keys.endLease(hold.timer());
             }
@@ -370,14 +378,16 @@ final class LockManager {
         FORCED_RELEASES.delete(keys, session);
     }
 
-    /// Returns the usage of a resource, or that of a new one, which the request may create.
+    /// Returns the stored usage of a resource. If the resource is not stored, returns the usage of
+    /// a free resource with the size that the request would create it with.
     private ResourceUsage usageOrNew(ResourceRequest wanted, Acquire ask) {
         var known = RESOURCES.get(keys, wanted.id());
         int capacity = wanted.resourceType().isSized() ? ask.options().permits() : ResourceRequest.ALL;
         return known == null ? ResourceUsage.FREE.withCapacity(capacity) : known;
     }
 
-    /// Stores what an owner holds from now on.
+    /// Replaces an owner's hold `before` by `after`, and updates the usage of the resource. A hold
+    /// without units is deleted.
     private void putHold(
             ResourceId resource, OwnerId who, ResourceUsage usage, @Nullable ResourceHold before, ResourceHold after) {
         var ofSession = new SessionHold(who.session(), resource, who.owner());

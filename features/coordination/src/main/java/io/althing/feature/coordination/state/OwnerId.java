@@ -6,11 +6,11 @@ import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Limit;
 import java.nio.charset.StandardCharsets;
 
-/// The owner of a hold or a waiting request: a part of a session, such as a thread of a client. It
-/// has one request at a time.
+/// Identifies the owner of a hold or of a waiting request. An owner is a part of a session, such as
+/// one thread of a client. It can have only one request at a time.
 ///
-/// @param session the id of its lease
-/// @param owner chosen by the client, unique within the session
+/// @param session the id of the session, which is also the id of its lease
+/// @param owner a name that the client chooses and that is unique within the session
 public record OwnerId(long session, String owner) implements Validated {
     @Limit(of = "name of an owner", unit = Limit.Unit.BYTES)
     static final int OWNER_BYTES_MAX = 256;

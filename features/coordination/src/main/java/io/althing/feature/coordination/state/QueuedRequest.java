@@ -1,8 +1,8 @@
 package io.althing.feature.coordination.state;
 
-/// A waiting request.
+/// A request that is waiting for its resources.
 ///
-/// @param place the revision of the request
+/// @param place the revision at which the request was queued
 public record QueuedRequest(long place, CoordinationRequest.Acquire ask) {
     CoordinationTables.QueueKey keyIn(ResourceId resource) {
         return new CoordinationTables.QueueKey(resource, -(long) ask.options().priority(), place);

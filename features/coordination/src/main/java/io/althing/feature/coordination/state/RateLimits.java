@@ -5,21 +5,23 @@ import static io.althing.feature.coordination.state.CoordinationTables.RATES;
 import io.althing.store.module.Workspace;
 import java.util.Objects;
 
-/// Rate limits by the generic cell rate algorithm (ITU-T I.371). The only stored value is the time
-/// at which all permits would be available again.
+/// Implements rate limits with the generic cell rate algorithm (ITU-T I.371). The only stored value
+/// of a rate limit is the time at which all its permits will be available again.
 ///
-/// The time of a request may be earlier than the stored one, as a cluster that is restored from a snapshot
-/// starts with the clock of its own leader. Such a request must not get more permits than at the
-/// later time, so the stored time never goes back. If a clock was far ahead, though, other clients must not
-/// be blocked for long: a stored time further ahead than clocks can differ is treated as an error and
-/// reset once, at the cost of one burst.
+/// The clock can go back, because a cluster that is restored from a snapshot starts with the clock
+/// of its own leader. That must not create extra permits, so the stored time normally never
+/// decreases. But a clock that was far ahead must not block clients for long either. So a stored
+/// time that is further ahead than clocks can differ is treated as an error and reset once, at the
+/// cost of one burst.
 final class RateLimits {
     private static final long MICROS_PER_MILLI = 1_000;
 
-    /// The largest sum of clock differences and waiting times.
+    /// The largest difference between times that clock skew and waiting can explain. A stored time
+    /// that is further ahead is reset.
     static final long SKEW_MICROS = 10_000_000;
 
-    /// More than the rounding errors of the largest numbers.
+    /// A safety margin against overflow. It exceeds the rounding errors of the largest possible
+    /// times.
     private static final long ROUNDING_MICROS = 1 << 20;
 
     private RateLimits() {}
@@ -29,7 +31,7 @@ final class RateLimits {
         // Floating-point results are the same on every machine (JEP 306).
         double intervalMicros = rate.periodMillis() * (double) MICROS_PER_MILLI / rate.permits();
         long nowMicros = Math.multiplyExact(nowMillis, MICROS_PER_MILLI);
-        // The burst of a very slow rate may exceed the range of microseconds. Rounded up, so that a
+        // The burst of a very slow rate may overflow in microseconds, so it is clamped. It is rounded up, so that a
         // burst of one allows one permit.
         long burstMicros = Math.clamp(
                 (long) Math.ceil(intervalMicros * rate.burst()), 1, Long.MAX_VALUE - nowMicros - ROUNDING_MICROS);

@@ -4,7 +4,8 @@ import io.althing.platform.state.RefusalException;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.KeyspaceView;
 
-/// The refusals of the state machine, each with its cause and the next step.
+/// Creates the refusals of the coordination state machine. Each message names the cause and the
+/// next step.
 final class Rejections {
     private Rejections() {}
 

@@ -2,14 +2,15 @@ package io.althing.feature.coordination.state;
 
 import io.althing.store.data.Bytes;
 
-/// What one owner holds of one resource.
+/// Records what one owner holds of one resource.
 ///
-/// @param token the revision at which it was acquired
-/// @param exclusive how often it was acquired exclusively
-/// @param shared how many units are held together with other owners
-/// @param request the owner's last request for it
-/// @param timer the lease that releases it; 0 for none
-/// @param value of an election
+/// @param token the fencing token, which is the revision at which the resource was acquired
+/// @param exclusive how many times the owner has acquired the resource exclusively without
+///     releasing it
+/// @param shared the number of units that the owner holds in shared mode
+/// @param request the number of the owner's latest request for this resource
+/// @param timer the lease whose end releases the hold; 0 if the hold has no time limit
+/// @param value the value that the observers of an election see
 public record ResourceHold(long token, int exclusive, int shared, long request, long timer, Bytes value) {
     long units() {
         return exclusive > 0 ? ResourceRequest.ALL : shared;

@@ -6,9 +6,8 @@ import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 
-/// Identifies a resource.
+/// Identifies a lock, semaphore, election or barrier by its type and name.
 public record ResourceId(ResourceType resourceType, Bytes name) implements Validated {
-    /// Longer names are refused.
     @Limit(of = "name of a lock, semaphore, election or barrier", unit = Limit.Unit.BYTES)
     public static final int NAME_BYTES_MAX = 1024;
 

@@ -19,12 +19,14 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Lists resources in use, sessions and counters, page by page. A page leaves out what the caller
-/// may not read. Each `token` is that of the page before, or empty.
+/// Lists the resources in use, the sessions and the counters, page by page. A page omits everything
+/// that the caller may not read. Each `token` parameter is the token of the previous page, or empty
+/// for the first page.
 public final class ResourceListing {
-    /// What an owner of a session holds or waits for.
+    /// A resource that an owner of a session holds or waits for.
     ///
-    /// @param token of a hold; for a waiting request, its revision
+    /// @param token the fencing token of a hold, or the revision at which a waiting request was
+    ///     queued
     public record Claim(ResourceId resource, String owner, long token) {}
 
     private static final List<ResourceType> TYPES_BY_NAME = Stream.of(ResourceType.values())
@@ -35,15 +37,15 @@ public final class ResourceListing {
     private final CoordinationQueries queries;
     private final Predicate<Bytes> mayRead;
 
-    /// @param mayRead whether the caller may read a name
+    /// @param mayRead tests whether the caller may read a name
     public ResourceListing(KeyspaceView keys, Predicate<Bytes> mayRead) {
         this.keys = keys;
         this.queries = new CoordinationQueries(keys);
         this.mayRead = mayRead;
     }
 
-    /// Returns resources of a type by name. A semaphore exists permanently, others while they are held
-    /// or requests wait.
+    /// Returns one page of the resources of a type, ordered by name. A semaphore is always listed.
+    /// Other resources exist only while they have holders or waiting requests.
     public Page<ResourceId, ResourceUsage> resources(ResourceType type, Bytes prefix, String token, int limit) {
         return after(RESOURCES.startingWith(type, prefix), token)
                 .page(keys, limit, row -> mayRead.test(row.key().name()));
@@ -53,7 +55,8 @@ public final class ResourceListing {
         return after(COUNTERS.startingWith(prefix), token).page(keys, limit, row -> mayRead.test(row.key()));
     }
 
-    /// Returns sessions by id, except for those that hold or wait for a name that the caller may not read.
+    /// Returns one page of sessions, ordered by id. A session is omitted if it holds or waits for a
+    /// name that the caller may not read.
     public Page<Long, SessionDescription> sessions(String token, int limit) {
         return after(SESSIONS.all(), token)
                 .page(keys, limit, row -> queries.namesOf(row.key()).stream().allMatch(mayRead));
@@ -72,7 +75,8 @@ public final class ResourceListing {
                 "unknown page: begin with an empty one, then send `next_page` of the last response");
     }
 
-    /// Returns the first resources that a session holds.
+    /// Returns the resources that a session holds, but at most [CoordinationRequest#PARTS_MAX] of
+    /// them.
     public List<Claim> holds(long session) {
         var claims = new ArrayList<Claim>();
         for (ResourceType type : TYPES_BY_NAME) {
@@ -85,7 +89,8 @@ public final class ResourceListing {
         return claims;
     }
 
-    /// Returns the first resources that a session waits for.
+    /// Returns the resources that a session waits for, from at most [CoordinationRequest#PARTS_MAX]
+    /// waiting requests.
     public List<Claim> waits(long session) {
         return WAITS.where(session).values(keys, CoordinationRequest.PARTS_MAX).stream()
                 .flatMap(queued -> queued.ask().resources().stream()

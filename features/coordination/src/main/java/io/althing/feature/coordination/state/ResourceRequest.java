@@ -9,7 +9,8 @@ import io.althing.store.data.Bytes;
 ///
 /// @param units 1 or more; [#ALL] for exclusive access
 public record ResourceRequest(ResourceType resourceType, Bytes name, int units) implements Validated {
-    /// More units than any resource has besides one exclusive holder.
+    /// The number of units that stands for exclusive access. It is the whole capacity of a lock,
+    /// and more than the capacity of any semaphore.
     public static final int ALL = 1 << 30;
 
     @Override

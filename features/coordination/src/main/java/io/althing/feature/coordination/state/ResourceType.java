@@ -1,9 +1,11 @@
 package io.althing.feature.coordination.state;
 
-/// The type of a resource. Each type has its own names. Lists of resources have this order.
+/// The type of a resource. Each type has its own namespace. Lists of resources are sorted in the
+/// order of these constants.
 public enum ResourceType {
-    /// A mutex and a read-write lock: an exclusive holder excludes all others, shared holders
-    /// exclude exclusive ones. Reentrant by owner.
+    /// A lock that serves as a mutex or as a read-write lock. An exclusive holder excludes all
+    /// other holders, and shared holders exclude only exclusive ones. The lock is reentrant for the
+    /// same owner.
     LOCK,
 
     /// A number of permits that all owners share.
@@ -25,13 +27,13 @@ public enum ResourceType {
         };
     }
 
-    /// Whether the holder may acquire it again without waiting.
+    /// Returns whether a holder may acquire the resource again without waiting.
     boolean isReentrant() {
         return this != SEMAPHORE;
     }
 
-    /// Whether the first request sets the number of units: the permits of a semaphore, the size of
-    /// a barrier.
+    /// Returns whether the request that creates the resource sets its number of units. These are
+    /// the permits of a semaphore or the size of a barrier.
     boolean isSized() {
         return this == SEMAPHORE || this == BARRIER;
     }

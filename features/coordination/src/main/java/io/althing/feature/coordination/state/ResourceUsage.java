@@ -1,10 +1,11 @@
 package io.althing.feature.coordination.state;
 
-/// How much of a resource is in use. It is stored while the resource is held or requests wait, and
-/// permanently for a semaphore.
+/// Counts how much of a resource is in use. It is stored while the resource has holders or waiting
+/// requests. For a semaphore, it is stored permanently.
 ///
-/// @param capacity the number of units
-/// @param heldUnits held units; more than the capacity after a semaphore was made smaller
+/// @param capacity the total number of units
+/// @param heldUnits the number of units that are held; this can exceed the capacity after a
+///     semaphore was made smaller
 /// @param waiting the number of waiting requests
 public record ResourceUsage(int capacity, long heldUnits, int holders, int waiting) {
     static final ResourceUsage FREE = new ResourceUsage(ResourceRequest.ALL, 0, 0, 0);

@@ -3,14 +3,16 @@ package io.althing.feature.coordination.state;
 import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 
-/// Limits what a session owns, because its end releases all of it in one revision.
+/// Limits how many holds, waiting requests and worker numbers a session has. The limit is needed
+/// because the end of a session releases all of them in one revision.
 final class SessionSize {
     @Limit(of = "holds, awaited resources and worker numbers of one session")
     static final int CLAIMS_MAX = 100_000;
 
     private SessionSize() {}
 
-    /// Refuses a request for so many resources. Each waiting request counts as one of the same size.
+    /// Rejects a request for `resources` more resources if the session would exceed the limit. Each
+    /// waiting request of the session is counted as if it also asked for `resources` resources.
     static void require(Workspace keys, long session, int resources) {
 
         long claims = (CoordinationTables.WAITS.where(session).count(keys) + 1L) * resources

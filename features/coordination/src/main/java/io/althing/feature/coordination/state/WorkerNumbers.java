@@ -8,12 +8,15 @@ import io.althing.store.module.Workspace;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Worker numbers for ids that consist of a time, a worker number and a count. No two owners have
-/// the same number at a time, and the next owner knows up to which time ids may exist, whatever the
-/// clocks of both.
+/// Assigns worker numbers to generators of ids that consist of a time, a worker number and a
+/// sequence number. No two owners have the same worker number at the same time. A new owner learns
+/// up to which time earlier owners may have generated ids, so ids stay unique even if their clocks
+/// differ.
 final class WorkerNumbers {
-    /// @param ownerId null while the number is free
-    /// @param reservedMillis the time up to which ids may have been made with it
+    /// The stored state of one worker number.
+    ///
+    /// @param ownerId the current owner; null while the number is free
+    /// @param reservedMillis the time up to which ids may have been generated with this number
     record Worker(@Nullable OwnerId ownerId, long reservedMillis) {}
 
     private WorkerNumbers() {}
@@ -30,7 +33,7 @@ final class WorkerNumbers {
                 return new CoordinationResponse.WorkerNumberGranted(number, worker.reservedMillis);
             }
             unused += number == unused ? 1 : 0;
-            // The one with the earliest time: it is most likely past on every clock.
+            // Prefer the free number with the earliest reserved time, which has most likely passed on every clock.
             if (worker.ownerId == null && number < ask.limit() && worker.reservedMillis < freeReserved) {
                 free = number;
                 freeReserved = worker.reservedMillis;

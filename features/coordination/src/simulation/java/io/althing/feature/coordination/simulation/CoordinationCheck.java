@@ -23,10 +23,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 
-/// Replays the history of coordination state and checks it at each revision: locks are exclusive,
-/// semaphores do not exceed their permits, tokens grow, requests are served in queue order,
-/// cancelled requests are not executed, sessions whose locks are released by force are notified,
-/// and responses to clients agree with the history.
+/// Replays the history of the coordination state and checks at each revision that:
+///
+/// - locks are exclusive, and semaphores do not exceed their permits;
+/// - fencing tokens increase;
+/// - requests are served in queue order, and cancelled requests are not executed;
+/// - a session is notified when one of its locks is released by force;
+/// - the responses to clients agree with the history.
 public final class CoordinationCheck {
     private final SortedMap<Long, List<KeyEvent>> history;
     private final KeyspaceReplay keys = new KeyspaceReplay();
@@ -39,9 +42,9 @@ public final class CoordinationCheck {
 
     private record Asked(OwnerId who, long request) {}
 
-    /// @param history of the keys of procedures
-    /// @param cancelled requests that were reported to clients as cancelled
-    /// @param forced releases by force that were reported to clients as done
+    /// @param history the changes of the coordination keyspace, by revision
+    /// @param cancelled the requests that were reported to clients as cancelled
+    /// @param forced the forced releases that were reported to clients as successful
     public CoordinationCheck(
             SortedMap<Long, List<KeyEvent>> history, List<CancelledRequest> cancelled, List<ForcedRelease> forced) {
         this.history = history;
@@ -49,7 +52,7 @@ public final class CoordinationCheck {
         forced.forEach(each -> this.forced.put(each.revision(), each));
     }
 
-    /// How many facts were checked.
+    /// Returns the number of facts that were checked.
     public long checked() {
         return checked;
     }
@@ -73,9 +76,11 @@ public final class CoordinationCheck {
                 : CoordinationTables.COUNTERS.has(key);
     }
 
-    /// Call this after [#check].
+    /// Checks that no number of the counter was returned twice, and that its final value fits the
+    /// requests. Call this after [#check].
     ///
-    /// @param asked sum of the numbers in all counter requests, with or without a response
+    /// @param asked the sum of the amounts in all counter requests, whether or not they got a
+    ///     response
     public void checkCounter(List<CounterRange> reported, long asked) {
         long end = 0;
         long counted = 0;

@@ -23,13 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Clients that use the coordination requests for locks, semaphores, elections and counters. They
-/// acquire several resources at once, wait, cancel, repeat requests without a response, hold,
-/// release, and crash.
+/// Simulates clients of locks, semaphores, elections and counters. The clients acquire several
+/// resources at once, wait, cancel, retry requests that got no response, hold and release
+/// resources, and crash.
 public final class CoordinationWorkload implements Workload {
     public static final int PERMITS = 2;
 
-    /// All resources, each as an exclusive request.
+    /// All resources that the clients use, each as a request for all its units.
     public static final List<ResourceRequest> RESOURCES = List.of(
             new ResourceRequest(ResourceType.LOCK, Bytes.utf8("one"), ResourceRequest.ALL),
             new ResourceRequest(ResourceType.LOCK, Bytes.utf8("two"), ResourceRequest.ALL),
@@ -106,7 +106,7 @@ public final class CoordinationWorkload implements Workload {
         recorder.after(client, random.nextLong(SECOND), () -> open(client, random));
     }
 
-    /// One session, from its lease to its end.
+    /// Simulates one session of a client, from the grant of its lease until it ends.
     private final class ClientSession {
         private final int client;
         private final RandomGenerator random;
@@ -166,7 +166,8 @@ public final class CoordinationWorkload implements Workload {
             void next(ModuleResponse coordinationResponse, long revision);
         }
 
-        /// Repeats the request until there is a response; repeated requests take effect once.
+        /// Sends the request, and retries it until there is a response. The retries must not take
+        /// effect a second time.
         private void ask(CoordinationRequest coordinationRequest, Then then) {
             SimMember member = recorder.anyMember(random).orElse(null);
             if (member == null) {
@@ -210,7 +211,8 @@ public final class CoordinationWorkload implements Workload {
             ask(ask, (coordinationResponse, revision) -> acquired(ask, coordinationResponse));
         }
 
-        /// The first request creates the semaphore with this size.
+        /// Returns the options with the semaphore's number of permits, because any request may be
+        /// the one that creates the semaphore.
         private static CoordinationRequest.AcquireOptions sized(CoordinationRequest.AcquireOptions acquireOptions) {
             return new CoordinationRequest.AcquireOptions(
                     acquireOptions.waits(),
@@ -259,7 +261,7 @@ public final class CoordinationWorkload implements Workload {
                 if (seen instanceof CoordinationResponse.Granted) {
                     acquired(ask, seen);
                 } else {
-                    // This member may lag behind.
+                    // Poll again: this member may lag behind.
                     await(ask, polls - 1);
                 }
             });
@@ -273,7 +275,7 @@ public final class CoordinationWorkload implements Workload {
                 if (coordinationResponse instanceof CoordinationResponse.Cancelled) {
                     reported.cancelled(who, ask.request(), revision);
                     if (random.nextBoolean()) {
-                        // A member may forward the request late.
+                        // Simulate a member that forwards the cancelled request late.
                         ask(ask, (late, _) -> acquired(ask, late));
                         return;
                     }
@@ -318,7 +320,7 @@ public final class CoordinationWorkload implements Workload {
                     new CoordinationRequest.Release(who, ++lastRequest, ask.resources(), false);
             ask(release, (coordinationResponse, revision) -> {
                 if (coordinationResponse instanceof Refusal) {
-                    // A resource was lost, so none was released. Release the others.
+                    // The release failed as a whole because one resource was lost. Release the others.
                     ask(retry(release), (rest, _) -> later(random.nextLong(SECOND / 2), this::acquire));
                 } else {
                     later(random.nextLong(SECOND / 2), this::acquire);
@@ -326,8 +328,8 @@ public final class CoordinationWorkload implements Workload {
             });
         }
 
-        /// Releases a resource of another client by force, as an operator does. The member may show
-        /// an old holder; then the request is rejected.
+        /// Releases a random resource by force, as an operator does. The member's state may be out
+        /// of date and show a former holder; the request is then rejected.
         private void force() {
             SimMember member = recorder.anyMember(random).orElse(null);
             ResourceRequest resourceRequest = RESOURCES.get(random.nextInt(RESOURCES.size()));

@@ -7,27 +7,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What responses to coordination requests have reported to clients. The checker compares it with
-/// the history.
+/// Records the outcomes that clients were told in the responses to their coordination requests.
+/// [CoordinationCheck] compares them with the history.
 public final class ReportedOutcomes {
-    /// A resource that a client holds.
+    /// A resource that a client was told it holds.
     public record ReportedHold(OwnerId who, ResourceRequest resourceRequest, long token) {}
 
-    /// Numbers that a client has taken from the counter.
+    /// A range of numbers that a client has taken from the counter.
     ///
-    /// @param before the number before the first one
+    /// @param before the counter's value before the request; the range begins with the next number
     public record CounterRange(long before, long after) {}
 
-    /// A request that is cancelled for good.
+    /// A request that was reported as cancelled, and so must not be executed between two revisions.
     ///
-    /// @param fromRevision the revision of the response
-    /// @param untilRevision from here on its owner may have cancelled another request, and the
-    ///     cluster remembers only the last one
+    /// @param fromRevision the revision of the response that reported the cancellation
+    /// @param untilRevision the revision after which the owner may have cancelled another request;
+    ///     the cluster remembers only the latest cancellation of an owner
     public record CancelledRequest(OwnerId who, long request, long fromRevision, long untilRevision) {}
 
-    /// A resource that a client has taken from its holder by force.
+    /// A hold that a client has released by force.
     ///
-    /// @param by the name that the holder is notified with
+    /// @param by the user name that is reported to the holder
     /// @param revision the revision of the response
     public record ForcedRelease(OwnerId who, ResourceRequest resourceRequest, long token, String by, long revision) {}
 
@@ -56,7 +56,7 @@ public final class ReportedOutcomes {
         return all;
     }
 
-    /// The sum of all counter requests, with or without a response.
+    /// Returns the sum of the amounts in all counter requests, whether or not they got a response.
     public long requestedNumbers() {
         return requestedNumbers;
     }
@@ -65,7 +65,8 @@ public final class ReportedOutcomes {
         requestedNumbers += count;
     }
 
-    /// Call this before a request is cancelled: it may replace an earlier one of the same owner.
+    /// Records that an owner is about to cancel a request. From then on, the cluster may forget the
+    /// owner's previous cancellation.
     void cancelling(OwnerId who, long request, long observedRevision) {
         CancelledRequest before = lastCancelled.get(who);
         if (before != null && before.request() != request) {

@@ -16,7 +16,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Describes how two states differ, in the form of a plan and without sensitive values.
+/// Describes the differences between two Terraform states in the style of a plan. Sensitive values
+/// are hidden.
 public final class StateComparison {
     @Limit(
             of = "text with the differences between two states",
@@ -35,10 +36,11 @@ public final class StateComparison {
         this.after = after;
     }
 
-    /// Returns the differences; empty if there are none. Each state is read twice: first to find
-    /// what differs, and then for those values alone.
+    /// Returns the differences as text, or the empty string if there are none. Each state is read
+    /// twice: first to find the resources that differ, and then to load only their values.
     ///
-    /// @throws IllegalArgumentException if the states are too large, or not in the format 4
+    /// @throws IllegalArgumentException if a state is too large, is encrypted by OpenTofu, or is
+    ///     older than Terraform 0.12
     public static String of(Supplier<InputStream> from, Supplier<InputStream> to) throws IOException {
         var comparison =
                 new StateComparison(new StateOutline(from.get(), Set.of()), new StateOutline(to.get(), Set.of()));

@@ -13,16 +13,16 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/// What the cluster must know of a state. OpenTofu leaves lineage and serial readable when it
-/// encrypts a state itself.
+/// The facts that the cluster extracts from a Terraform state. They are also available if OpenTofu
+/// has encrypted the state, because it leaves the lineage and the serial readable.
 ///
-/// @param resources instances of resources and data sources
-/// @param digest SHA-256
+/// @param resources the number of instances of resources and data sources that are readable
+/// @param digest the SHA-256 hash of the whole state
 public record StateHeader(String lineage, long serial, int resources, long sizeBytes, Bytes digest) {
-    /// Reads a whole state.
+    /// Reads a state to its end and returns its header.
     ///
-    /// @throws IllegalArgumentException if it is not JSON with a lineage and a serial. The message
-    ///     has nothing of the state
+    /// @throws IllegalArgumentException if the state is not JSON with a lineage and a serial. The
+    ///     message contains no part of the state
     public static StateHeader of(InputStream state) {
         var measured = new Measured(state);
         var json = new StateScanner(measured);
@@ -70,9 +70,10 @@ public record StateHeader(String lineage, long serial, int resources, long sizeB
         return count[0];
     }
 
-    /// Copies a state, and gives the copy another serial.
+    /// Copies a state to `target`, and replaces its serial in the copy.
     ///
-    /// @throws IllegalArgumentException if OpenTofu has encrypted it, with the serial inside
+    /// @throws IllegalArgumentException if OpenTofu has encrypted the state, because the encrypted
+    ///     part contains the serial too
     public static void copy(InputStream state, long serial, OutputStream target) throws IOException {
         var json = new StateScanner(state);
         var text = new BufferedWriter(new OutputStreamWriter(target, StandardCharsets.UTF_8));

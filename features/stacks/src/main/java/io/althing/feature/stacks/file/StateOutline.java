@@ -20,7 +20,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// The resources and outputs of one state, each as a hash, and some of them with their values.
+/// A summary of one Terraform state for a comparison. It has a hash of every resource instance and
+/// output, and the values of selected ones.
 final class StateOutline {
     @Limit(of = "resources in a state that is compared")
     private static final int ITEMS_MAX = 100_000;
@@ -37,14 +38,18 @@ final class StateOutline {
     private static final int SECRETS_MAX = 200_000;
     private static final int SHOWN_CHARS_MAX = 200;
 
-    /// A member has no schemas, so it also distrusts what is named like a secret.
+    /// Matches the names of attributes that probably hold secrets. A member does not have the
+    /// providers' schemas, so it hides these attributes even if they are not marked as sensitive.
     private static final Pattern SECRET_NAME =
             Pattern.compile("password|passphrase|secret|token|credential|sensitive|private_key|api_?key|access_key");
 
-    /// Earlier versions do not record the attributes that a provider declares as sensitive.
+    /// Matches the Terraform versions 1.9 and later. Earlier versions do not record in the state
+    /// which attributes a provider declares as sensitive.
     private static final Pattern RECORDS_SENSITIVE = Pattern.compile("(1\\.(9|[1-9][0-9])|[2-9]\\.[0-9]+)\\..*");
 
-    /// @param attribute the first part of its path
+    /// One string, number or boolean in a resource instance or an output.
+    ///
+    /// @param attribute the top-level attribute that contains the value
     record Leaf(String attribute, String shown, long hash) {}
 
     /// A resource instance or an output.
@@ -64,7 +69,8 @@ final class StateOutline {
 
     final Map<String, Item> items = new HashMap<>();
 
-    /// Hashes of sensitive values. Providers copy values into attributes that are not marked.
+    /// The hashes of all sensitive values. Providers copy such values into attributes that are not
+    /// marked as sensitive, and the copies must be hidden too.
     private final Set<Long> secrets = new HashSet<>();
 
     private final MessageDigest sha256 = StateHeader.sha256();
@@ -76,7 +82,10 @@ final class StateOutline {
     private long addressChars;
     private long keptChars;
 
-    /// @param wanted the positions of the items whose values are kept, from an earlier outline
+    /// Reads a state.
+    ///
+    /// @param wanted the positions of the items whose values are kept; the positions come from an
+    ///     earlier outline of the same state
     StateOutline(InputStream state, Set<Integer> wanted) throws IOException {
         this.json = new StateScanner(state);
         this.wanted = wanted;
@@ -94,13 +103,14 @@ final class StateOutline {
         });
     }
 
-    /// Frees the memory of an outline that has served its purpose.
+    /// Frees the memory of an outline that is no longer needed.
     void clear() {
         items.clear();
         secrets.clear();
     }
 
-    /// Returns whether this state gives a reason not to show a value.
+    /// Returns whether a value must be hidden because of this state. That is so if the value equals
+    /// a sensitive value, or if the sensitive values of this state are not all known.
     boolean hides(Leaf leaf) {
         return !hasAllMarks || secrets.size() >= SECRETS_MAX || secrets.contains(leaf.hash);
     }
@@ -167,7 +177,8 @@ final class StateOutline {
         return finished(item);
     }
 
-    /// A path is a list of steps. The whole attribute of the first step is hidden, with its keys.
+    /// Reads one path from `sensitive_attributes`, and marks its top-level attribute as sensitive.
+    /// The whole attribute is hidden, including its keys.
     private void readSensitivePath(Item item) throws IOException {
         boolean[] isFirst = {true};
         json.elements(() -> json.fields(key -> {
@@ -200,7 +211,7 @@ final class StateOutline {
                 String text = json.scalar();
                 long hash = ByteBuffer.wrap(sha256.digest(text.getBytes(StandardCharsets.UTF_8)))
                         .getLong();
-                // The sum does not depend on the order of keys.
+                // The hashes are summed, so that the result does not depend on the order of keys.
                 item.hash += Long.rotateLeft(hash, 17) * (2L * path.hashCode() + 1);
                 if (item.leaves.size() < VALUES_OF_ITEM_MAX) {
                     item.leaves.put(path, new Leaf(attribute, shown(token, text), hash));
@@ -212,7 +223,7 @@ final class StateOutline {
     }
 
     private Item finished(Item item) {
-        // The empty name stands for more marks than are kept.
+        // The empty name means that there were too many sensitive attributes to store, so hide all.
         boolean isAll = item.sensitive.contains("");
         item.leaves.forEach((path, leaf) -> {
             if (isAll || SECRET_NAME.matcher(path.toLowerCase(Locale.ROOT)).find()) {

@@ -11,7 +11,8 @@ import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 
-/// Reads JSON token by token. It skips values of any length, but loads only those up to a limit.
+/// A streaming JSON reader for Terraform states. It can skip values of any length, but loads a key
+/// or value only if it is within a size limit.
 final class StateScanner extends JsonReader {
     @Limit(
             of = "one value in a state that is compared or restored",
@@ -19,18 +20,19 @@ final class StateScanner extends JsonReader {
             beyond = "refused; `ctl state pull --version` works")
     private static final int VALUE_CHARS_MAX = 8 << 20;
 
-    /// The keys on the way to a value are all in memory, and there can be 255.
+    /// Keys have a lower limit than values, because the keys of all enclosing objects are in memory
+    /// at once, and there can be 255 of them.
     @Limit(of = "one key in a state that is compared or restored", unit = Limit.Unit.CHARACTERS)
     private static final int KEY_CHARS_MAX = 16 << 10;
 
     private final CountedReader source;
 
-    /// Reads the value of one key.
+    /// A callback that reads the value of one key of an object.
     interface Field {
         void read(String key) throws IOException;
     }
 
-    /// Reads one value.
+    /// A callback that reads one element of an array.
     interface Element {
         void read() throws IOException;
     }
@@ -45,7 +47,8 @@ final class StateScanner extends JsonReader {
         setStrictness(Strictness.STRICT);
     }
 
-    /// Reads an object, or skips another value.
+    /// Calls `field` for each key of the next value if that value is an object. Skips any other
+    /// value.
     void fields(Field field) throws IOException {
         if (peek() != JsonToken.BEGIN_OBJECT) {
             skipValue();
@@ -58,7 +61,8 @@ final class StateScanner extends JsonReader {
         endObject();
     }
 
-    /// Reads an array, or skips another value.
+    /// Calls `element` for each element of the next value if that value is an array. Skips any
+    /// other value.
     void elements(Element element) throws IOException {
         if (peek() != JsonToken.BEGIN_ARRAY) {
             skipValue();

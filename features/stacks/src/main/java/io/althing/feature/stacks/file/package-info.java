@@ -1,4 +1,5 @@
-/// What a member reads in Terraform's state files. It streams them, because they can be large.
+/// Parses, copies and compares Terraform's state files. The files are streamed, because they can be
+/// large.
 @NullMarked
 package io.althing.feature.stacks.file;
 

@@ -26,8 +26,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// Compresses what stacks store, and encrypts it with AES-256-GCM before it enters the log. Each
-/// stack has a key of its own, which is stored encrypted with a master key. Any thread; may block.
+/// Compresses the data of stacks and encrypts it with AES-256-GCM before it enters the log. Each
+/// stack has its own key, which is stored encrypted with a master key. Thread-safe; the methods may
+/// block.
 public final class StackCipher {
     private static final int KEY_BYTES = 32;
     private static final int NONCE_BYTES = 12;
@@ -37,10 +38,11 @@ public final class StackCipher {
     private final Supplier<@Nullable MasterKeys> masterKeys;
     private final SecureRandom random = new SecureRandom();
 
-    /// Decrypted keys: a master key may be in another process.
+    /// A cache of decrypted stack keys. Decrypting a key may need a call to another process that
+    /// has the master key.
     private final Map<WrappedKey, SecretKeySpec> keys = new ConcurrentHashMap<>();
 
-    /// @param masterKeys returns null if the member has none
+    /// @param masterKeys supplies the member's master keys, or null if it has none
     public StackCipher(Supplier<@Nullable MasterKeys> masterKeys) {
         this.masterKeys = masterKeys;
     }
@@ -70,7 +72,7 @@ public final class StackCipher {
         }
     }
 
-    /// Returns the key, encrypted with the current master key.
+    /// Returns the same stack key, encrypted with the current master key.
     WrappedKey rewrap(WrappedKey key) throws IOException {
         return wrapped(unwrapped(key).getEncoded());
     }
@@ -93,8 +95,11 @@ public final class StackCipher {
         return known;
     }
 
-    /// @param key null to compress only
-    /// @param place is authenticated, so that the result cannot be read in another place
+    /// Compresses data and encrypts it.
+    ///
+    /// @param key the stack's key; null to compress without encrypting
+    /// @param place names where the result is stored. It is authenticated, so the result cannot be
+    ///     decrypted if it is copied to another place
     Sealed seal(@Nullable WrappedKey key, String place, byte[] plain) {
         byte[] compressed = compress(plain);
         if (key == null) {

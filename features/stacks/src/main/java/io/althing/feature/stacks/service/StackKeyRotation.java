@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Follows a change of the master key: encrypts the key of each stack with the new one, so that the
-/// old one can be removed.
+/// Re-encrypts the key of each stack after the master key has changed, so that the old master key
+/// can be removed.
 public final class StackKeyRotation implements Controller {
     private static final System.Logger LOG = System.getLogger(StackKeyRotation.class.getName());
     private static final int STACKS_PER_PASS = 100;
@@ -24,7 +24,8 @@ public final class StackKeyRotation implements Controller {
 
     private final ControllerContext context;
 
-    /// The stack after which the next pass continues; empty to begin again.
+    /// The name of the stack after which the next pass continues; empty to start from the
+    /// beginning.
     private String last = "";
 
     private int rotated;
@@ -48,7 +49,7 @@ public final class StackKeyRotation implements Controller {
                         .map(row -> Map.entry(row.key(), row.value()))
                         .toList());
         StackCipher cipher = context.provided(StackCipher.class);
-        // Before the work, so that a key which cannot be read does not keep the later pages waiting.
+        // Advance before the work, so that a key that cannot be decrypted does not block the later pages.
         last = page.size() == STACKS_PER_PASS ? page.getLast().getKey() : "";
         return context.offload(() -> rewrapped(cipher, page))
                 .thenCompose(operations -> CompletableFuture.allOf(operations.stream()

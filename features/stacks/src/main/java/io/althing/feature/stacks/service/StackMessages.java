@@ -36,7 +36,7 @@ import io.althing.platform.state.Refusal;
 import io.althing.platform.state.Row;
 import io.althing.store.module.KeyspaceView;
 
-/// Makes the messages of `stacks.proto` from rows.
+/// Converts the stored rows of stacks into the messages of `stacks.proto`.
 final class StackMessages {
     private StackMessages() {}
 

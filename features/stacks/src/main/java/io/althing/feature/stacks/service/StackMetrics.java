@@ -11,9 +11,9 @@ import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import java.util.List;
 
-/// The figures of all stacks at one state.
+/// The metrics of all stacks, computed from one state of the store.
 ///
-/// @param checks of the stacks that an agent watches
+/// @param checks the latest drift check of each stack that an agent has checked
 public record StackMetrics(
         int stacks,
         int locks,
@@ -25,7 +25,7 @@ public record StackMetrics(
     @Limit(of = "stacks that the metrics look at", beyond = "the later names are only counted")
     private static final int STACKS_MAX = 1_000;
 
-    /// The last check of a stack for drift.
+    /// The result of the latest drift check of one stack.
     public record Check(String stack, int resources, boolean hasFailed, double ageSeconds) {}
 
     public static StackMetrics of(KeyspaceView keys, long nowMillis) {

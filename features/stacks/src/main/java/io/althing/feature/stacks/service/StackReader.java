@@ -36,11 +36,12 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The reads of the native API that need more than rows: they decrypt after they have read.
+/// Serves the reads of the native API that return encrypted or compressed data. Each method first
+/// reads the rows, and then decrypts them on another thread.
 record StackReader(StackStore store, Caller caller, String name) {
     static final String JOURNAL_PLACE = "journal";
 
-    /// A page ends with the element that reaches this size.
+    /// A page ends as soon as its elements reach this size.
     private static final int PAGE_BYTES = 1 << 20;
 
     private record WithText<B>(B builder, @Nullable Sealed text) {}
@@ -123,7 +124,7 @@ record StackReader(StackStore store, Caller caller, String name) {
                     var run = require(RUNS.get(keys, key), request.getNumber() == 0 ? "run" : "run " + number);
                     var page = StackRunPage.newBuilder().setRun(StackMessages.run(keys, key, run));
                     var steps = STEPS.where(name, number);
-                    // The token is the id of the last step behind a mark, because an id can be empty.
+                    // The page token is `>` plus the id of the last step, because an id can be empty.
                     var rest = request.getPage().isEmpty()
                             ? steps
                             : steps.after(name, number, request.getPage().substring(1));

@@ -46,11 +46,11 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes stacks for callers. Any thread; the public methods do not block, and their
-/// futures fail as those of [StateAccess].
+/// Reads and writes stacks on behalf of callers, and checks their permissions. Thread-safe. The
+/// public methods do not block, and their futures fail in the same ways as those of [StateAccess].
 ///
-/// Parsing, compression and encryption run on queues of their own. Work on a large state has the
-/// second queue, so that it does not delay the journals and small states of other stacks.
+/// Parsing, compression and encryption run on two dedicated work queues. One queue is for large
+/// states and comparisons, so that they do not delay the journals and small states of other stacks.
 public final class StackStore {
     public static final int CHUNK_BYTES = 512 << 10;
 
@@ -69,7 +69,7 @@ public final class StackStore {
 
     private StackStore(ProtocolContext context) {
         this.state = context.access(StackModule.MACHINE);
-        // The feature that has the master keys may start later.
+        // Look up the master keys on each use, because the feature that provides them may start later.
         this.cipher = new StackCipher(() -> context.shared(ConfiguredKeys.class, _ -> new ConfiguredKeys(null))
                 .keys());
         this.shortWork = context.newRequestQueue("stack-requests", SHORT_THREADS, SHORT_WAITING_MAX);
@@ -94,12 +94,13 @@ public final class StackStore {
         });
     }
 
-    /// Reads linearizably, with the permission to read the state.
+    /// Performs a linearizable read. The caller needs the permission to read the stack's state.
     public <T> CompletableFuture<T> read(Caller caller, String name, Function<KeyspaceView, T> read) {
         return state.read(caller, toRead(name), read);
     }
 
-    /// Returns the lock that is held, for a caller whose change it has prevented.
+    /// Returns the current holder of the stack's lock, if any. This tells a caller who is blocking
+    /// its change. The caller needs the permission to write or to administer the stack.
     public CompletableFuture<Optional<StackTables.Holder>> holder(Caller caller, String name) {
         return state.read(
                 caller,
@@ -116,15 +117,16 @@ public final class StackStore {
         return ReadPermission.toWrite(StackNames.stateKey(StackNames.checked(name)));
     }
 
-    /// Runs work that may block for a caller who may write the state.
+    /// Checks that the caller may write the stack's state, and then runs blocking work on a work
+    /// queue.
     ///
-    /// @param bytes what the work holds while it waits
+    /// @param bytes the memory that the work occupies while it is queued
     <T> CompletableFuture<T> asWriter(Caller caller, String name, long bytes, Supplier<T> work) {
         state.require(caller, toWrite(name));
         return shortWork.submit(caller, bytes, work);
     }
 
-    /// Runs work that may block.
+    /// Runs blocking work on a work queue. It does not check permissions.
     <T> CompletableFuture<T> run(Caller caller, Supplier<T> work) {
         return shortWork.submit(caller, 0, work);
     }
@@ -133,9 +135,10 @@ public final class StackStore {
         return chunks > 2 ? longWork : shortWork;
     }
 
-    /// Compresses and encrypts. Blocks.
+    /// Compresses data, and encrypts it if the stack has a key. It first creates that key if it is
+    /// missing and the member has master keys. This method blocks.
     ///
-    /// @param place names what it is within its stack
+    /// @param place names where the data is stored within the stack; [#open] needs the same name
     Sealed seal(Caller caller, String name, String place, byte[] plain) {
         WrappedKey key = keyOf(name);
         if (key == null && cipher.isOn()) {
@@ -146,24 +149,26 @@ public final class StackStore {
         return cipher.seal(key, name + " " + place, plain);
     }
 
-    /// Reverses [#seal]. Blocks.
+    /// Decrypts and decompresses the result of [#seal]. This method blocks.
     byte[] open(String name, String place, Sealed sealed) {
         return cipher.open(keyOf(name), name + " " + place, sealed);
     }
 
-    /// A key never changes, and is written before all that it encrypts.
+    /// Returns the stack's key, or null if it has none. A local read is enough, because the key is
+    /// written before any data that it encrypts, and is never replaced by a different key.
     private @Nullable WrappedKey keyOf(String name) {
         return state.readNow(keys -> Optional.ofNullable(DATA_KEYS.get(keys, name)))
                 .orElse(null);
     }
 
-    /// Blocks.
+    /// Compresses, encrypts and stores one chunk of an upload. Blocks until the chunk is stored.
     void putChunk(Caller caller, String name, String upload, int index, byte[] plain) {
         Sealed data = seal(caller, name, upload + " " + index, plain);
         change(caller, name, new StackChange.PutChunk(upload, index, data)).join();
     }
 
-    /// Returns one chunk of a version that the caller has just read.
+    /// Returns one decrypted and decompressed chunk of a version. The caller should have read the
+    /// version just before, because the chunks of old versions are deleted.
     public CompletableFuture<byte[]> chunk(Caller caller, String name, Content content, int index) {
         return run(caller, () -> chunk(caller, toRead(name), new ChunkKey(name, content.upload(), index)));
     }
@@ -180,7 +185,8 @@ public final class StackStore {
         return open(key.name(), key.upload() + " " + key.index(), sealed);
     }
 
-    /// Returns chunks as a stream that loads one at a time, and blocks.
+    /// Returns the chunks of an upload as a stream that loads one chunk at a time. Reading from the
+    /// stream blocks.
     private InputStream stream(Caller caller, ReadPermission permission, String name, String upload, int chunks) {
         IntFunction<byte[]> load = index -> chunk(caller, permission, new ChunkKey(name, upload, index));
         return new SequenceInputStream(new Enumeration<InputStream>() {
@@ -202,10 +208,10 @@ public final class StackStore {
         return stream(caller, toRead(name), name, content.upload(), content.chunks());
     }
 
-    /// Writes a state that has arrived in one piece.
+    /// Writes a state that a client has sent in a single request.
     ///
-    /// @param body is called twice, and may block or throw
-    /// @param lockId empty for none
+    /// @param body opens the state; it is called twice, and may block or throw
+    /// @param lockId the id of the lock that the client holds; empty if it holds none
     public CompletableFuture<StackResult> write(
             Caller caller, String name, int sizeBytes, Supplier<InputStream> body, String lockId) {
         state.require(caller, toWrite(name));
@@ -223,7 +229,7 @@ public final class StackStore {
         });
     }
 
-    /// Writes a state whose chunks a client has uploaded, possibly at other members.
+    /// Writes a state whose chunks a client has already uploaded, possibly through other members.
     CompletableFuture<StackResult> write(
             Caller caller, String name, String upload, int chunks, String lockId, boolean clearsJournal) {
         return state.read(caller, toWrite(name), _ -> true)
@@ -239,7 +245,7 @@ public final class StackStore {
     }
 
     private Content contentOf(StateHeader header, String name, String upload, int chunks) {
-        // Once a stack has its key, every later chunk is encrypted.
+        // Checking the first chunk is enough: once a stack has a key, every later chunk is encrypted.
         boolean isEncrypted = state.readNow(
                 keys -> CHUNKS.get(keys, new ChunkKey(name, upload, 0)) instanceof Sealed first && first.isEncrypted());
         return new Content(
@@ -253,7 +259,8 @@ public final class StackStore {
                 isEncrypted);
     }
 
-    /// Returns a version; for the number 0 the current one.
+    /// Returns the version with this number, or the current version if the number is 0. Rejects the
+    /// request if there is no such version.
     static Version versionOf(KeyspaceView keys, String name, long number) {
         Version version = number == 0 ? StackTables.current(keys, name) : VERSIONS.get(keys, Entry.of(name, number));
         if (version == null) {
@@ -291,11 +298,13 @@ public final class StackStore {
                 }));
     }
 
-    /// @param from null for an empty state
+    /// Returns the differences between two versions as text.
+    ///
+    /// @param from the older version; null to compare with an empty state
     CompletableFuture<String> compare(Caller caller, String name, @Nullable Content from, Content to) {
         Supplier<InputStream> before =
                 () -> from == null ? new ByteArrayInputStream(new byte[] {'{', '}'}) : stream(caller, name, from);
-        // The outline of a small state can be large, so few comparisons may run at once.
+        // Even a small state can have a large outline, so always use the queue with few threads.
         return longWork.submit(caller, 0, () -> {
             try {
                 return StateComparison.of(before, () -> stream(caller, name, to));
@@ -305,7 +314,8 @@ public final class StackStore {
         });
     }
 
-    /// Stores what is written to it as the chunks of a new upload. Blocks.
+    /// An output stream that stores its data as the chunks of a new upload. Writing and closing
+    /// block.
     private final class Uploader extends OutputStream {
         private final String id = UUID.randomUUID().toString();
         private final byte[] buffer = new byte[CHUNK_BYTES];

@@ -52,7 +52,8 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.function.Function;
 
-/// althing.v1.Stacks.
+/// Implements the gRPC service `althing.v1.Stacks` for states, locks, journals, runs, plans and
+/// drift reports.
 public final class StacksService extends StacksGrpc.StacksImplBase {
     @Limit(of = "records for the journal of a stack in one request", unit = Limit.Unit.BYTES)
     private static final int BATCH_BYTES_MAX = 1 << 20;
@@ -319,7 +320,9 @@ public final class StacksService extends StacksGrpc.StacksImplBase {
         respond(call, () -> store.change(currentCaller(), name, change).thenApply(StacksService::changed));
     }
 
-    /// @param prepare may block
+    /// Builds a change on a work queue, and then writes it.
+    ///
+    /// @param prepare builds the change; it may block, for example to encrypt data
     private void sealAndChange(
             StreamObserver<StackChanged> call, String name, int bytes, Function<Caller, StackChange> prepare) {
         Caller caller = currentCaller();

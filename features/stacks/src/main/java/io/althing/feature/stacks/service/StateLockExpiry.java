@@ -14,8 +14,8 @@ import io.althing.store.cluster.RequestOrigin;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
-/// Releases the locks whose time is over. Each has an operation of its own, which names it in the
-/// audit log.
+/// Releases state locks that have expired. Each lock is released by a separate operation, so that
+/// the audit log names it.
 public final class StateLockExpiry implements Controller {
     private final ControllerContext context;
 
@@ -46,7 +46,7 @@ public final class StateLockExpiry implements Controller {
         }
         var origin = new RequestOrigin(nowMillis, context.member().status().memberId(), "");
         var command = MACHINE.command(ControllerContext.MEMBER.withOrigin(origin), due.get());
-        // A refusal means that the holder was faster, and the next pass sees that.
+        // Ignore a refusal: the holder has released or used the lock first, and the next pass sees that.
         return context.await(ModuleRequests.send(context.member(), command, _ -> 0L));
     }
 }

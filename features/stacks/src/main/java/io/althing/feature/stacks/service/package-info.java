@@ -1,4 +1,5 @@
-/// What the native API and Terraform's protocol do with stacks, and the controllers.
+/// Contains the native gRPC API for stacks, the operations that it shares with Terraform's HTTP
+/// backend, and the background controllers.
 @NullMarked
 package io.althing.feature.stacks.service;
 

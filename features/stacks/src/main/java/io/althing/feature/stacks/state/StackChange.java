@@ -11,7 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A change of one stack. The calls of the same names in `stacks.proto` describe most of them.
+/// A change of one stack. Most changes are documented at the call with the same name in
+/// `stacks.proto`.
 public sealed interface StackChange {
     @Limit(of = "chunks of a state, of 512 KiB each")
     int CHUNKS_MAX = 256;
@@ -26,10 +27,11 @@ public sealed interface StackChange {
     int DRIFTED_MAX = 100;
     long EXPIRY_MILLIS_MAX = Duration.ofDays(365).toMillis();
 
-    /// Gives the stack this key unless it has one, and responds with the one that it has.
+    /// Stores this encryption key for the stack, unless the stack already has a key. The response
+    /// contains the key that the stack has afterwards.
     record CreateKey(WrappedKey key) implements StackChange {}
 
-    /// Stores the same key, encrypted with another master key.
+    /// Replaces the stack's stored key by the same key, encrypted with another master key.
     record RewrapKey(WrappedKey key) implements StackChange {}
 
     record PutChunk(String upload, int index, Sealed data) implements StackChange, Validated {
@@ -51,13 +53,16 @@ public sealed interface StackChange {
         }
     }
 
-    /// @param content that of the version `from`, with the next serial
-    /// @param ifVersion the version that must still be the current one
+    /// Makes the content of an earlier version the current state.
+    ///
+    /// @param content a copy of the version `from` in which the serial is the current serial plus
+    ///     one
+    /// @param ifVersion the number of the version that must still be the current one
     record RestoreState(Content content, long from, long ifVersion) implements StackChange {}
 
     record DeleteStack() implements StackChange {}
 
-    /// A part that is null stays as it is.
+    /// Changes the stack's policy. A setting that is null keeps its current value.
     record SetPolicy(
             @Nullable Long lockExpiryMillis,
             @Nullable Boolean requiresLock,
@@ -68,8 +73,12 @@ public sealed interface StackChange {
         }
     }
 
-    /// @param backsOff whether the client waits as Terraform does: twice as long after each attempt
-    /// @param expiryMillis applies unless the stack's policy has its own; 0 for never
+    /// Tries to take the stack's lock. If that is not possible now, the client gets a place in the
+    /// queue and must try again.
+    ///
+    /// @param backsOff whether the client doubles its pause after each attempt, as Terraform does
+    /// @param expiryMillis how long the lock lasts without being used, unless the stack's policy
+    ///     sets another time; 0 for no limit
     record Lock(
             String id,
             String who,
@@ -97,7 +106,9 @@ public sealed interface StackChange {
         }
     }
 
-    /// @param id empty for any lock
+    /// Releases a lock that another client may hold.
+    ///
+    /// @param id the id of the lock to release; empty to release whichever lock is held
     record ForceUnlock(String id) implements StackChange, Validated {
         @Override
         public void validate() {
@@ -105,9 +116,9 @@ public sealed interface StackChange {
         }
     }
 
-    /// Releases a lock if its time has come.
+    /// Releases a lock if it has expired.
     ///
-    /// @param who for the audit log
+    /// @param who the holder's name, for the audit log
     record ExpireLock(String id, String who) implements StackChange {}
 
     record AppendJournal(String lockId, long batch, List<Sealed> records) implements StackChange, Validated {
@@ -130,7 +141,9 @@ public sealed interface StackChange {
         }
     }
 
-    /// @param status `RUNNING` while it goes on
+    /// Reports the progress or the end of a run.
+    ///
+    /// @param status `RUNNING` while the run continues, and its outcome at the end
     record ReportRun(String lockId, List<StepReport> steps, Run.Status status, String summary)
             implements StackChange, Validated {
         @Override
@@ -142,7 +155,10 @@ public sealed interface StackChange {
         }
     }
 
-    /// @param address empty for a step that the run has already
+    /// The current status of one step of a run.
+    ///
+    /// @param address the address of the step's resource; may be empty if the step was reported
+    ///     before
     record StepReport(
             String id, String address, String action, List<String> dependencies, Step.Status status, String detail)
             implements Validated {

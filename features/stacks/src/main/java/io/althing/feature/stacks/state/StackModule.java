@@ -24,7 +24,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The states of Terraform and of `ctl stack`, with their locks and history.
+/// The state machine of stacks. It stores the states that Terraform and `ctl stack` write, with
+/// their locks and history.
 public final class StackModule extends TypedStateMachine<StackOperation> {
     public static final int NUMBER = 11;
     public static final StackModule MACHINE = new StackModule();

@@ -3,14 +3,16 @@ package io.althing.feature.stacks.state;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 
-/// The names of stacks, and the keys whose permissions apply to them.
+/// Validates the names of stacks, and maps them to the keys for which roles grant permissions.
 public final class StackNames {
     @Limit(of = "name of a stack", unit = Limit.Unit.CHARACTERS)
     private static final int NAME_CHARS_MAX = 200;
 
     private StackNames() {}
 
-    /// @throws IllegalArgumentException if this is not the name of a stack
+    /// Validates the name of a stack and returns it.
+    ///
+    /// @throws IllegalArgumentException if the name is not valid
     public static String checked(String name) {
         boolean isValid = name.length() <= NAME_CHARS_MAX;
         for (String part : isValid ? name.split("/", -1) : new String[0]) {
@@ -23,12 +25,14 @@ public final class StackNames {
         return name;
     }
 
-    /// Returns the key for reading and writing the state, and for its lock.
+    /// Returns the key whose permission allows reading or writing the stack's state, and taking its
+    /// lock.
     public static Bytes stateKey(String name) {
         return Bytes.utf8("stacks/state/" + name);
     }
 
-    /// Returns the key for what overrides other clients: a forced unlock, a restore, the policy.
+    /// Returns the key whose permission allows administering the stack, such as forcing an unlock,
+    /// restoring a version, or changing the policy.
     public static Bytes adminKey(String name) {
         return Bytes.utf8("stacks/admin/" + name);
     }

@@ -2,11 +2,12 @@ package io.althing.feature.stacks.state;
 
 import io.althing.platform.encoding.Validated;
 
-/// What changes stacks.
+/// An operation of [StackModule], which is replicated through the log.
 public sealed interface StackOperation {
-    /// A change of one stack.
+    /// Applies a change to one stack.
     ///
-    /// @param user the member takes it from the login; empty for none
+    /// @param user the caller's user name, which the member takes from the login; empty for an
+    ///     anonymous caller
     record Request(String name, String user, StackChange change) implements StackOperation, Validated {
         @Override
         public void validate() {
@@ -14,6 +15,7 @@ public sealed interface StackOperation {
         }
     }
 
-    /// Removes waiting clients that have given up, and chunks that no version has.
+    /// Removes waiting clients that have stopped retrying, and expired chunks that belong to no
+    /// version.
     record RemoveDue() implements StackOperation {}
 }

@@ -2,7 +2,7 @@ package io.althing.feature.stacks.state;
 
 import io.althing.platform.state.Refusal;
 
-/// Why the state of a stack does not allow a request.
+/// The reasons why a request is rejected because of the current condition of a stack.
 public enum StackRefusal implements Refusal.Reason {
     STATE_LOCKED,
     LOCK_LOST,

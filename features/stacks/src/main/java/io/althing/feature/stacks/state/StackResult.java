@@ -7,13 +7,18 @@ import io.althing.store.command.ModuleResponse;
 public sealed interface StackResult extends ModuleResponse {
     Changed DONE = new Changed(0);
 
-    /// @param number of the version, run or plan; else 0
+    /// The change succeeded.
+    ///
+    /// @param number the number of the affected version, run or plan; 0 for other changes
     record Changed(long number) implements StackResult {}
 
     record Key(StackTables.WrappedKey key) implements StackResult {}
 
-    /// @param client the holder, or the client whose turn it is
-    /// @param token 0 for a client that waits
+    /// The result of an attempt to take the lock.
+    ///
+    /// @param client the holder of the lock or, if the lock is free, the waiting client whose turn
+    ///     it is
+    /// @param token the fencing token of the lock; 0 if `client` is a waiting client
     record Locked(
             boolean isAcquired,
             StackTables.Client client,
@@ -23,7 +28,8 @@ public sealed interface StackResult extends ModuleResponse {
             long lease)
             implements StackResult {}
 
-    /// A write that has changed nothing but the history. Terraform does not show why a write is
-    /// refused, so its user finds the reason there.
+    /// A write of the state was rejected, and the reason was recorded in the stack's events.
+    /// Terraform does not show why a write was rejected, so its user must look there. This is a
+    /// response and not a refusal, because a refusal would discard the recorded event.
     record WriteRefused(Refusal refusal) implements StackResult {}
 }

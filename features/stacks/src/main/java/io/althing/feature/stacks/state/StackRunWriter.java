@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-/// Changes what people see of the engine's work on one stack: runs, plans and drift.
+/// Changes the runs, plans and drift reports of one stack, which show people what the engine does.
 final class StackRunWriter {
     @Limit(of = "runs in the history of a stack", beyond = "the oldest is deleted")
     private static final int RUNS_MAX = 10;
@@ -62,7 +62,8 @@ final class StackRunWriter {
                 new Run(start.runId(), Run.Status.RUNNING, start.operation(), user, who, keys.calendarMillis(), 0, ""));
         TEXTS.put(keys, new TextKey(name, TextKey.Owner.RUN, number), start.planText());
         locks.update(holder.with(holder.batches(), number));
-        // The engine may have saved the refreshed state under this lock, which has superseded the plan.
+        // Mark the plan as applied even if it is superseded: the engine itself may have superseded it by saving the
+        // refreshed state under this lock.
         plans().stream()
                 .filter(row -> row.value().digest().equals(start.planDigest()))
                 .findFirst()
@@ -96,7 +97,8 @@ final class StackRunWriter {
         return number;
     }
 
-    /// A step only moves forward, so that a report which arrives twice does no harm.
+    /// Updates one step. A step never returns to an earlier status, so a duplicate report does no
+    /// harm.
     private void report(StepKey key, StackChange.StepReport report) {
         Step step = STEPS.get(keys, key);
         if (step == null ? report.address().isEmpty() : step.finishedMillis() != 0 || isWaiting(report)) {
@@ -167,7 +169,8 @@ final class StackRunWriter {
         return number;
     }
 
-    /// A review can be changed until the plan is applied, or the state has moved on.
+    /// Approves or rejects a plan, and returns its number. A review can be changed until the plan
+    /// is applied or the state changes.
     long review(StackChange.ReviewPlan review) {
         var key = Entry.of(name, review.number());
         Plan plan = PLANS.get(keys, key);

@@ -9,10 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of stacks. `stacks.proto` describes the fields that clients see.
+/// The tables of [StackModule]. `stacks.proto` documents the fields that clients see.
 public final class StackTables {
-    /// The key of a row in a history. Histories begin with their newest row, so that it is found
-    /// without a counter.
+    /// The key of a numbered row in a history of a stack, such as a version or a run. The number is
+    /// negated, so that the newest row comes first and can be found without a counter.
     public record Entry(String name, long negatedNumber) {
         public static Entry of(String name, long number) {
             return new Entry(name, -number);
@@ -23,7 +23,7 @@ public final class StackTables {
         }
     }
 
-    /// The key of something that has an id in its stack.
+    /// The key of an upload or a waiting client: the name of the stack and an id within it.
     public record Part(String name, String id) {}
 
     public record ChunkKey(String name, String upload, int index) {}
@@ -32,7 +32,9 @@ public final class StackTables {
 
     public record StepKey(String name, long run, String id) {}
 
-    /// @param number of the run or the plan; 0 for drift
+    /// The key of the text of a run, a plan or a drift report.
+    ///
+    /// @param number the number of the run or plan; 0 for a drift report
     public record TextKey(String name, Owner owner, long number) {
         public enum Owner {
             RUN,
@@ -41,12 +43,13 @@ public final class StackTables {
         }
     }
 
-    /// When a place in a queue ends, or the chunks of an upload are deleted.
+    /// The time at which a waiting client loses its place in the queue, or at which the chunks of
+    /// an upload are deleted.
     public record Deadline(long dueMillis, boolean isWaiter, Part part) implements Timer {}
 
     public record Expiry(long dueMillis, String name) implements Timer {}
 
-    /// Compressed bytes, which are encrypted with the key of their stack if members have master keys.
+    /// Compressed data. It is also encrypted with the stack's key if the members have master keys.
     public record Sealed(boolean isEncrypted, Bytes bytes) {}
 
     /// The key of one stack, encrypted with a master key.
@@ -56,14 +59,16 @@ public final class StackTables {
         static final Policy DEFAULT = new Policy(0, false, false);
     }
 
-    /// Chunks that no version has.
+    /// A set of chunks that does not belong to a version. The chunks are deleted at `dueMillis`.
     ///
-    /// @param isClosed whether they were written before, and are only kept for readers
+    /// @param isClosed false while the chunks can still become a version; true if they were already
+    ///     written and are kept only for clients that are still reading them
     public record Upload(int chunks, long storedBytes, boolean isClosed, long dueMillis) {}
 
-    /// What a member has found in a state before it proposed the write.
+    /// Describes the content of a state. A member extracts these facts before it proposes the
+    /// write.
     ///
-    /// @param digest SHA-256 of the state
+    /// @param digest the SHA-256 hash of the state
     public record Content(
             String upload,
             int chunks,
@@ -74,21 +79,27 @@ public final class StackTables {
             int resources,
             boolean isEncrypted) {}
 
-    /// @param lockToken of the lock under which it was written; 0 for none
+    /// One version of a stack's state.
+    ///
+    /// @param lockToken the token of the lock under which the version was written; 0 if it was
+    ///     written without a lock
     public record Version(
             Content content, long storedBytes, long timeMillis, Client writer, long lockToken, long restoredFrom) {}
 
-    /// A client that asks for the lock.
+    /// A client that holds or requests the lock of a stack.
     public record Client(String id, String who, String operation, String user, String address, boolean readsJournal) {
         static Client withoutLock(String user) {
             return new Client("", "", "", user, "", false);
         }
     }
 
-    /// @param usedMillis when it was taken or last used for a write
-    /// @param expiryMillis applies unless the policy has its own
-    /// @param batches the number of the last batch for the journal
-    /// @param run the number of its last run; 0 for none
+    /// The current holder of a stack's lock.
+    ///
+    /// @param usedMillis when the lock was taken, or last used to write the state
+    /// @param expiryMillis how long the lock lasts without being used, unless the stack's policy
+    ///     sets another time
+    /// @param batches the number of the last batch that the holder appended to the journal
+    /// @param run the number of the holder's latest run; 0 if it has started none
     public record Holder(
             Client client,
             long token,
@@ -108,10 +119,14 @@ public final class StackTables {
         }
     }
 
-    /// @param arrival the revision of its first attempt
+    /// A client in the queue for a stack's lock.
+    ///
+    /// @param arrival the revision of the client's first attempt, which determines its place
     public record Waiter(Client client, long arrival, long sinceMillis, int attempts, long dueMillis) {}
 
-    /// @param client that of the lock which it concerns
+    /// An entry in the history of a stack's lock.
+    ///
+    /// @param client the client that held the lock which the event is about
     public record Event(Kind kind, long timeMillis, String user, Client client, String detail) {
         public enum Kind {
             LOCKED,
@@ -204,7 +219,8 @@ public final class StackTables {
     public static final Table<Expiry, Empty> EXPIRIES = table(2, "expiries", Expiry.class, Empty.class);
     public static final Table<String, Policy> STACKS = table(3, "stacks", String.class, Policy.class);
 
-    /// A key outlives its stack, because a member may be encrypting with it while the stack is deleted.
+    /// The encryption key of each stack. A key is kept when its stack is deleted, because a member
+    /// may be encrypting data with it at that moment.
     public static final Table<String, WrappedKey> DATA_KEYS = table(4, "data-keys", String.class, WrappedKey.class);
 
     public static final Table<ChunkKey, Sealed> CHUNKS = table(5, "chunks", ChunkKey.class, Sealed.class);
@@ -243,7 +259,7 @@ public final class StackTables {
         return first == null ? 0 : first.key().number();
     }
 
-    /// Returns the current state of a stack.
+    /// Returns the current version of a stack's state, or null if the stack has no state.
     public static @Nullable Version current(KeyspaceView keys, String name) {
         var first = VERSIONS.where(name).first(keys);
         return first == null ? null : first.value();

@@ -22,7 +22,7 @@ import io.althing.store.module.Workspace;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the lock of one stack, its queue and its history.
+/// Changes the lock of one stack, the queue of waiting clients, and the history of the lock.
 final class StateLockWriter {
     @Limit(of = "clients that wait for the lock of a stack", beyond = "further clients have no place in the queue")
     private static final int WAITERS_MAX = 100;
@@ -30,7 +30,8 @@ final class StateLockWriter {
     @Limit(of = "events in the history of a stack's lock", beyond = "the oldest is deleted")
     private static final int EVENTS_MAX = 200;
 
-    /// Terraform waits 1, 2, 4, 8, and then always 16 s between its attempts.
+    /// How often Terraform doubles the pause between attempts to lock. It waits 1, 2, 4 and 8
+    /// seconds, and then always 16 seconds.
     private static final int DOUBLINGS_MAX = 4;
 
     private static final long GRACE_MILLIS = 4_000;
@@ -45,7 +46,7 @@ final class StateLockWriter {
         this.user = user;
     }
 
-    /// Returns the policy, and creates the stack if it does not exist.
+    /// Creates the stack if it does not exist, and returns its policy.
     Policy createStack() {
         Policy policy = STACKS.get(keys, name);
         if (policy == null) {
@@ -96,10 +97,12 @@ final class StateLockWriter {
                 row.lease());
     }
 
-    /// Returns the first client that has waited longer, and could take the lock.
+    /// Returns the first waiting client that is ahead of client `id` and could take the lock now,
+    /// or null if there is none.
     ///
-    /// Terraform without `-lock-timeout` makes one attempt and ends without a word. So a client that
-    /// has made only one does not keep out a new client, which may be the same person's next command.
+    /// Without `-lock-timeout`, Terraform makes one attempt and exits without leaving the queue. So
+    /// a client that has made only one attempt does not block a new client, which may be the same
+    /// person's next command.
     private @Nullable Waiter firstAhead(String id, boolean hasJournal) {
         Waiter own = WAITERS.get(keys, new Part(name, id));
         return StackTables.queue(keys, name).stream()
@@ -124,9 +127,10 @@ final class StateLockWriter {
         WAITERS.put(keys, key, waiter, lock.lease());
     }
 
-    /// Applies the policy to the lock, if one is held.
+    /// Recomputes when the lock expires, if it is held without a lease. The expiry time of the
+    /// stack's policy takes precedence over the holder's.
     ///
-    /// @param usedMillis when its holder was last seen at work; 0 for no change
+    /// @param usedMillis when the holder last used the lock; 0 to keep the stored time
     void setExpiry(long usedMillis) {
         var row = LOCKS.row(keys, name);
         long ofPolicy = createStack().lockExpiryMillis();
@@ -151,7 +155,8 @@ final class StateLockWriter {
         }
     }
 
-    /// A client repeats its request if the response was lost, and by then another one may hold the lock.
+    /// Returns whether the lock with this id was already released by its holder. A client retries
+    /// an unlock if the response was lost, and by then another client may hold the lock.
     private boolean wasUnlocked(String id) {
         return EVENTS.where(name)
                 .scan(keys)
@@ -195,7 +200,8 @@ final class StateLockWriter {
         }
     }
 
-    /// Returns the lock, if the caller holds it with this id.
+    /// Returns the holder if the caller holds the lock with this id, and rejects the request
+    /// otherwise.
     Holder requireHeld(String id) {
         Holder holder = LOCKS.get(keys, name);
         if (holder == null || !isOwn(holder, id)) {
@@ -205,7 +211,7 @@ final class StateLockWriter {
         return holder;
     }
 
-    /// Changes the row of the lock that is held.
+    /// Replaces the stored holder of the lock, and keeps the lock's lease.
     void update(Holder holder) {
         LOCKS.put(
                 keys,
@@ -220,7 +226,8 @@ final class StateLockWriter {
         }
     }
 
-    /// All who may read a stack see the id of its lock, so the id alone proves nothing.
+    /// Returns whether the caller holds the lock. The user must match as well as the id, because
+    /// everyone who may read a stack can see the id of its lock.
     boolean isOwn(Holder holder, String id) {
         return holder.client().id().equals(id) && holder.client().user().equals(user);
     }

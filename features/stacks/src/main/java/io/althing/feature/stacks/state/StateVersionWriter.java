@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the state of one stack: its versions, its journal and its policy.
+/// Changes the versions, the journal and the policy of one stack.
 final class StateVersionWriter {
     @Limit(of = "versions in the history of a stack", beyond = "the oldest is deleted")
     private static final int VERSIONS_MAX = 100;
@@ -51,7 +51,8 @@ final class StateVersionWriter {
 
     private static final long UPLOAD_MILLIS = 600_000;
 
-    /// A client may be in the middle of reading a version that leaves the history.
+    /// How long the chunks of a removed version are kept, because a client may still be reading
+    /// them.
     private static final long READERS_MILLIS = 120_000;
 
     private final Workspace keys;
@@ -66,7 +67,8 @@ final class StateVersionWriter {
         this.locks = new StateLockWriter(keys, name, user);
     }
 
-    /// A chunk never changes, because a member reads the chunks before it proposes their write.
+    /// Stores the next chunk of an upload. An existing chunk is never overwritten, because a member
+    /// inspects the chunks before it proposes the write that turns them into a version.
     void putChunk(StackChange.PutChunk chunk) {
         var key = new ChunkKey(name, chunk.upload(), chunk.index());
         if (CHUNKS.contains(keys, key)) {
@@ -87,7 +89,8 @@ final class StateVersionWriter {
                 "the upload for " + name + " lacks chunks or has expired: send the state again with a new id");
     }
 
-    /// Returns null if the upload was written before.
+    /// Returns the upload that has the content's chunks, or null if that upload was already
+    /// written. Rejects the request if chunks are missing.
     private @Nullable Upload openUpload(Content content) {
         Upload upload = UPLOADS.get(keys, new Part(name, content.upload()));
         if (content.chunks() == 0 || CHUNKS.where(name, content.upload()).count(keys) != content.chunks()) {
@@ -185,7 +188,8 @@ final class StateVersionWriter {
         int kept = 1;
         long bytes = upload.storedBytes();
         for (var row : earlier) {
-            // Terraform writes every 20 s during an apply, which would push all other applies out.
+            // Keep only the last version written under one lock. Terraform writes every 20 s during an apply, which
+            // would push all other applies out of the history.
             boolean isIntermediate = token != 0 && row.value().lockToken() == token;
             bytes += isIntermediate ? 0 : row.value().storedBytes();
             if (isIntermediate || kept == VERSIONS_MAX || (kept >= 2 && bytes > HISTORY_BYTES_MAX)) {

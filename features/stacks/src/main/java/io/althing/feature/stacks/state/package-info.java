@@ -1,4 +1,5 @@
-/// The replicated state of stacks: versions in chunks, locks, journals, runs, plans and drift.
+/// Contains the replicated state of stacks: versions with their chunks, locks, journals, runs,
+/// plans and drift reports.
 @NullMarked
 package io.althing.feature.stacks.state;
 

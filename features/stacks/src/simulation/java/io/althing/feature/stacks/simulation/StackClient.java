@@ -23,9 +23,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Applies a stack again and again: as the engine with a lease and a journal, as Terraform with a
-/// lock that expires, or without a lock. Each apply adds resources, whose names begin with its id.
-/// It repeats requests, is killed at any step, and releases the locks of others by force.
+/// Simulates a client that applies a stack again and again, in one of three ways: like the engine,
+/// with a lease and a journal; like Terraform, with a lock that expires; or without a lock. Each
+/// apply adds resources whose names begin with the id of the apply. The client retries requests,
+/// may be killed at any step, and sometimes releases the locks of others by force.
 final class StackClient {
     private static final long THINK_NANOS = 60_000_000L;
     private static final long STALL_NANOS = 1_500_000_000L;
@@ -37,7 +38,8 @@ final class StackClient {
     private final StacksCheck check;
     private int applies;
 
-    /// The id of the current apply, and that of its lock unless it begins with `unlocked`.
+    /// The id of the current apply. It is also the id of its lock, unless it begins with
+    /// `unlocked`.
     private String id = "";
 
     private boolean isEngine;
@@ -79,7 +81,8 @@ final class StackClient {
         });
     }
 
-    /// A member that has the lock of this apply has all that was written before.
+    /// Reads the state from any member, and continues the apply. A member that shows the lock of
+    /// this apply has also applied all earlier writes.
     private void read() {
         atMember(member -> {
             boolean[] isRead = {false};
@@ -148,7 +151,8 @@ final class StackClient {
         return new Sealed(false, Bytes.utf8(text));
     }
 
-    /// A refusal ends the apply.
+    /// Sends a change and passes its result to `next`. If the change is rejected, a new apply
+    /// begins instead.
     private void change(StackChange change, Consumer<StackResult> next) {
         send(StackModule.MACHINE.command(new StackOperation.Request(NAME, "", change)), result -> {
             if (result instanceof CommandResult.ModuleResult(var _, StackResult response)

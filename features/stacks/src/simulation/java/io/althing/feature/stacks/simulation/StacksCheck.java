@@ -13,14 +13,14 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the history of the stack. Only the holder of the lock writes, the lock goes round in the
-/// order of arrival, and no resource is ever forgotten.
+/// Replays the history of the simulated stack. It checks that only the holder of the lock writes,
+/// that clients get the lock in the order of their arrival, and that no resource is ever lost.
 final class StacksCheck {
     static final String NAME = "shop";
 
     /// The stack at one revision.
     ///
-    /// @param writer the id of the apply that has written the state
+    /// @param writer the id of the apply that wrote the current state
     private record Seen(
             @Nullable Holder holder,
             List<Waiter> queue,
@@ -81,12 +81,12 @@ final class StacksCheck {
                 .toList();
     }
 
-    /// The cluster has told a client that it has stored this resource.
+    /// Records that the cluster has confirmed to a client that this resource is stored.
     void confirmed(String resource) {
         confirmed.add(resource);
     }
 
-    /// Returns the number of facts that it has checked.
+    /// Checks the whole history, and returns the number of facts that were checked.
     long check() {
         var keys = new KeyspaceReplay();
         Seen before = Seen.of(keys);

@@ -7,7 +7,7 @@ import io.althing.simulation.WorkloadContext;
 import io.althing.simulation.cluster.SimMember;
 import org.jspecify.annotations.Nullable;
 
-/// Clients that compete for one stack.
+/// Simulates clients that compete to apply one stack.
 final class StacksWorkload implements Workload {
     private static final int FIRST_CLIENT = 1_201;
 

@@ -16,12 +16,16 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// What actors and bundles leave of the nodes that are not lost, and the choice among these nodes.
+/// Tracks the free resources of all bundles and of all nodes that are not lost, and chooses nodes
+/// for actors and placement groups.
 final class FreeResources {
-    /// @param bundle -1 outside of a group
+    /// The place that was chosen for an actor.
+    ///
+    /// @param bundle the index of the bundle in the actor's placement group; -1 if the actor has no
+    ///     group
     record Spot(String node, int bundle) {}
 
-    /// A node or a bundle.
+    /// The free resources of one node or one bundle.
     private static final class Pool {
         final String node;
         final SortedMap<String, Long> free;
@@ -36,7 +40,9 @@ final class FreeResources {
             return demand.entrySet().stream().allMatch(each -> each.getValue() <= free.getOrDefault(each.getKey(), 0L));
         }
 
-        /// @param sign 1 to take, -1 to give back
+        /// Reserves or returns the resources of one occupant.
+        ///
+        /// @param sign 1 to reserve the resources, -1 to return them
         void book(Map<String, Long> demand, int sign) {
             demand.forEach((name, parts) -> free.merge(name, -sign * parts, Long::sum));
             occupants += sign;
@@ -92,9 +98,10 @@ final class FreeResources {
         }
     }
 
-    /// Takes an actor's resources from the node, or the bundle, that has the fewest occupants.
+    /// Chooses a place for an actor and reserves its resources there. Among the nodes or bundles
+    /// where the actor fits, it chooses the one with the fewest occupants.
     ///
-    /// @return null if none has them
+    /// @return the place, or null if the actor fits nowhere
     @Nullable
     Spot take(ActorSpec actor) {
         boolean isInGroup = !actor.group().isEmpty();
@@ -115,13 +122,14 @@ final class FreeResources {
         return spot;
     }
 
-    /// Takes the resources of all bundles of a group that have no node, or of none.
+    /// Chooses nodes for all bundles of a group that have no node yet, and reserves their
+    /// resources. If one bundle does not fit, nothing is reserved.
     ///
-    /// @return the node of each bundle; null if they do not fit
+    /// @return the node of each bundle, or null if the bundles do not fit
     @Nullable
     List<String> take(String id, Group group) {
         List<Pool> all = List.copyOf(nodes.values());
-        // Only one node can have a strictly packed group, so it has lost all its bundles or none.
+        // All bundles of a strictly packed group are on one node, so either all need a node or none does.
         List<List<Pool>> choices = group.spec().strategy() == Strategy.STRICT_PACK
                 ? all.stream().map(List::of).toList()
                 : List.of(all);
@@ -140,7 +148,8 @@ final class FreeResources {
         return null;
     }
 
-    /// Takes the first fit for each bundle, the bundle with the fewest candidates first.
+    /// Places the bundles on the candidates greedily, starting with the bundle that fits on the
+    /// fewest candidates. Returns the node of each bundle, or null if one bundle does not fit.
     private @Nullable List<String> takeFrom(List<Pool> candidates, Group group) {
         Strategy strategy = group.spec().strategy();
         boolean isSpread = strategy == Strategy.SPREAD || strategy == Strategy.STRICT_SPREAD;

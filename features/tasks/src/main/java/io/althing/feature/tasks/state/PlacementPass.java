@@ -24,10 +24,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// One pass that compares the control state with what should be. It ends what has lost its node, its
-/// job or its group, and then places what waits, the oldest first.
+/// One pass that brings actors and placement groups in line with the current nodes and jobs. It
+/// first ends or unassigns those that have lost their node, job or group. It then places the
+/// pending ones, the oldest first.
 final class PlacementPass {
-    /// The next pass does the rest.
+    /// The maximum number of changes in one pass. The next pass makes the remaining changes.
     private static final int CHANGES_MAX = 200;
 
     private final Workspace keys;
@@ -72,7 +73,8 @@ final class PlacementPass {
         }
     }
 
-    /// Each pass makes at least one change if there is one to make.
+    /// Returns whether this pass must stop. It never stops before its first change, so every pass
+    /// makes progress.
     private boolean isSpent() {
         return changes >= CHANGES_MAX || (changes > 0 && keys.budget().isSpent());
     }
@@ -87,7 +89,8 @@ final class PlacementPass {
         return nodes.get(id) instanceof Node node && node.isLost() && node.silentFromMillis() <= keys.timeMillis();
     }
 
-    /// What a detached actor creates after the end of its job stays.
+    /// Returns whether an actor or group must end because its job has ended. One that a detached
+    /// actor created after the end of the job does not end, as long as the job is still stored.
     private boolean endsWithJob(int id, Row<?, ?> row) {
         return !(jobs.get((long) id) instanceof Job job) || job.endedRevision() > row.createRevision();
     }
@@ -117,7 +120,7 @@ final class PlacementPass {
             put(row.key(), actor.dead(revision, "its placement group was removed"));
         } else if (isGone(actor.node()) && nodes.get(actor.node()) instanceof Node node) {
             String why = "its node " + node.offer().name() + " has stopped or lost its session";
-            // An actor that has never served a call uses up no restart.
+            // Moving an actor that had not finished starting does not count as a restart.
             boolean hasServed = actor.phase() == Phase.ALIVE;
             put(row.key(), hasServed ? actor.restartedOrDead(revision, why) : actor.pending(actor.restarts(), why));
         }
@@ -132,7 +135,7 @@ final class PlacementPass {
         jobs.forEach((id, job) -> {
             if (job.endedRevision() != 0 && !used.contains(id)) {
                 JOBS.delete(keys, id);
-                // The next pass removes the groups that its detached actors have created.
+                // Schedule another pass to remove the groups that the job's detached actors have created.
                 DUE.add(keys, new Due(keys.timeAfter(1)));
                 changes++;
             }

@@ -5,8 +5,9 @@ import io.althing.store.data.Limit;
 import io.althing.store.module.KeyspaceView;
 import java.util.Map;
 
-/// The limits of the control state. They are low because each driver and node gets all of it after
-/// each change, and because a placement reads all of it.
+/// The limits of the control state of tasks and actors. They are low because every driver and node
+/// receives the whole state after each change, and because each placement pass reads the whole
+/// state.
 public final class TaskLimits {
     @Limit(of = "nodes that offer workers")
     static final int NODES_MAX = 200;
@@ -47,7 +48,8 @@ public final class TaskLimits {
     @Limit(of = "dead actors and removed placement groups that are listed", beyond = "the oldest is forgotten")
     static final int ENDED_MAX = 200;
 
-    /// Amounts of resources are stored as multiples of the inverse of this, as in Ray.
+    /// Amounts of resources are stored as integers in parts of a unit, as in Ray. For example, half
+    /// a CPU is stored as 5,000.
     public static final int PARTS_PER_UNIT = 10_000;
 
     static final int ID_CHARS_MAX = 64;
@@ -83,7 +85,8 @@ public final class TaskLimits {
         });
     }
 
-    /// Each member keeps all rows in memory.
+    /// Rejects the request if the control state has reached its maximum size. The size is limited
+    /// because every member keeps the whole state in memory.
     static void requireSpace(KeyspaceView keys) {
         if (keys.liveBytes() >= STORED_BYTES_MAX) {
             throw Refusal.Kind.RESOURCE_EXHAUSTED.because("the jobs and actors of the cluster take 16 MiB, which is"

@@ -33,16 +33,19 @@ import io.althing.store.module.Workspace;
 import java.util.Collections;
 import java.util.List;
 
-/// Nodes, jobs, actors and placement groups. Operations only record facts; [PlacementPass] draws the
-/// consequences.
+/// The state machine of nodes, jobs, actors and placement groups. Most operations only record a
+/// fact, such as a new actor or a lost node. A [PlacementPass] then places or ends the affected
+/// actors and groups.
 public final class TaskModule extends TypedStateMachine<TaskOperation> {
     public static final int NUMBER = 12;
     public static final TaskModule MACHINE = new TaskModule();
 
-    /// The key in roles. There is only one, because all workers trust each other.
+    /// The key for which roles grant access to tasks and actors. There is only one key, because all
+    /// workers trust each other.
     public static final Bytes PERMISSION_KEY = Bytes.utf8("task-workers");
 
-    /// The cluster corrects its time by less than this without moving deadlines.
+    /// A safety margin for deadlines. The cluster may correct its time by less than this amount
+    /// without adjusting deadlines.
     private static final long CLOCK_STEP_MILLIS = 1_000;
 
     /// The response to most operations.
@@ -57,7 +60,8 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
 
     public record JobStarted(int id, Job job) implements ModuleResponse {}
 
-    /// Why a fenced write is refused.
+    /// The reason why a fenced write is rejected: it comes from an incarnation of an actor that has
+    /// ended.
     public enum Fencing implements Refusal.Reason {
         STALE_INCARNATION;
 
@@ -130,7 +134,8 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
 
     @Override
     public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
-        // The node counts the time to live from its last renewal, and knows nothing of a revocation.
+        // A node does not learn that its lease was revoked. It may keep serving until the TTL has passed since its
+        // last renewal.
         end(lease, !isExpiry, keys);
     }
 
@@ -284,7 +289,7 @@ public final class TaskModule extends TypedStateMachine<TaskOperation> {
     protected List<RangePermission> permissionsOf(TaskOperation operation, KeyspaceView keys) {
         return switch (operation) {
             case TaskOperation.Place _ -> ONLY_CONTROLLERS;
-            // An actor writes as a user of its own, who needs permissions only for what it writes.
+            // An actor writes as its own user, which needs permissions only for the data that it writes.
             case TaskOperation.CheckIncarnation _ -> List.of();
             default -> RangePermission.writing(List.of(PERMISSION_KEY));
         };

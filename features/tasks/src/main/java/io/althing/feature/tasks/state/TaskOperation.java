@@ -9,9 +9,13 @@ import io.althing.feature.tasks.state.TaskTables.Program;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 
-/// What changes the control state. Each operation can be repeated; `tasks.proto` describes most.
+/// An operation of [TaskModule]. Every operation can be retried safely. Most of them are documented
+/// in `tasks.proto`.
 public sealed interface TaskOperation {
-    /// @param secret is used if there is no other session
+    /// Opens a session for a node or a driver on an existing lease.
+    ///
+    /// @param secret becomes the secret that all sessions share, if no other session is open;
+    ///     otherwise it is ignored
     record Open(long session, long ttlMillis, String secret) implements TaskOperation, Validated {
         @Override
         public void validate() {
@@ -71,10 +75,11 @@ public sealed interface TaskOperation {
 
     record RemoveGroup(String group) implements TaskOperation {}
 
-    /// Changes nothing, and is refused unless the incarnation is the actor's current one. It fences the
-    /// other commands of a batch.
+    /// Checks that the incarnation is the actor's current one, and is rejected otherwise. It
+    /// changes nothing. In a batch, it prevents an outdated incarnation from executing the other
+    /// commands.
     record CheckIncarnation(String actor, long incarnation) implements TaskOperation {}
 
-    /// Makes a [PlacementPass].
+    /// Runs a [PlacementPass].
     record Place() implements TaskOperation {}
 }

@@ -10,13 +10,16 @@ import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.SortedMap;
 
-/// The rows of tasks and actors. `tasks.proto` describes their fields. Amounts of resources are in
-/// [TaskLimits#PARTS_PER_UNIT], and absent texts are empty.
+/// The tables of [TaskModule]. `tasks.proto` documents their fields. Amounts of resources are
+/// counted in parts, [TaskLimits#PARTS_PER_UNIT] to a unit. A text that is not set is empty.
 public final class TaskTables {
-    /// What all sessions share.
+    /// The data that all sessions share: their common secret, and the id of the most recently
+    /// started job.
     public record Common(String secret, int lastJob) {}
 
-    /// @param job 0 for none
+    /// The session of a node or a driver.
+    ///
+    /// @param job the id of the job that the session has started; 0 if it has started none
     public record Session(long ttlMillis, String node, int job) {}
 
     public record Offer(String name, String address, String directory, SortedMap<String, Long> resources)
@@ -28,8 +31,11 @@ public final class TaskTables {
         }
     }
 
-    /// @param isLost whether its session has ended
-    /// @param silentFromMillis from then on, the workers of a lost node acknowledge no call
+    /// A node that offers resources to workers.
+    ///
+    /// @param isLost whether the node's session has ended
+    /// @param silentFromMillis for a lost node, the time from which its workers certainly
+    ///     acknowledge no more calls
     public record Node(Offer offer, boolean isLost, long silentFromMillis) {}
 
     public record Program(String namespace, List<String> codePath, SortedMap<String, String> settings)
@@ -48,7 +54,9 @@ public final class TaskTables {
         }
     }
 
-    /// @param endedRevision 0 while it runs
+    /// A job, which is one run of a program.
+    ///
+    /// @param endedRevision the revision at which the job ended; 0 while it is running
     public record Job(Program program, long endedRevision) {}
 
     public record ActorSpec(
@@ -80,7 +88,9 @@ public final class TaskTables {
         DEAD
     }
 
-    /// @param endedRevision 0 unless it is dead
+    /// The current state of an actor.
+    ///
+    /// @param endedRevision the revision at which the actor died; 0 if it is not dead
     public record Actor(
             ActorSpec spec,
             Phase phase,
@@ -141,8 +151,11 @@ public final class TaskTables {
         }
     }
 
-    /// @param nodes one for each bundle. After the loss of a node, the other bundles stay where they are
-    /// @param endedRevision 0 unless it is removed
+    /// The current state of a placement group.
+    ///
+    /// @param nodes the node of each bundle; an empty string for a bundle that is not placed. If a
+    ///     node is lost, the bundles on other nodes stay where they are
+    /// @param endedRevision the revision at which the group was removed; 0 if it is not removed
     public record Group(GroupSpec spec, List<String> nodes, long endedRevision) {
         public boolean isPlaced() {
             return endedRevision == 0 && !nodes.contains("");
@@ -153,18 +166,19 @@ public final class TaskTables {
 
     record Ended(long revision, boolean isGroup, String id) {}
 
-    /// When actors and groups must be placed again.
+    /// A time at which a [PlacementPass] must run.
     public record Due(long dueMillis) implements Timer {}
 
-    /// The key of the tables that have one row.
+    /// The key of the single row in [#COMMON] and [#CHANGED].
     public static final long ONLY = 0;
 
     public static final Table<Long, Common> COMMON = table(1, "common", Long.class, Common.class);
 
-    /// Its row is put with each change, so its revision is that of the control state.
+    /// Has one row, which is written with every change that clients can see. The row's revision is
+    /// therefore the revision of the control state.
     public static final Table<Long, Empty> CHANGED = table(2, "changed", Long.class, Empty.class);
 
-    /// By lease, and attached to it.
+    /// The sessions, keyed by the id of their lease. Each row is attached to that lease.
     public static final Table<Long, Session> SESSIONS = table(3, "sessions", Long.class, Session.class);
 
     public static final Table<String, Node> NODES = table(4, "nodes", String.class, Node.class);

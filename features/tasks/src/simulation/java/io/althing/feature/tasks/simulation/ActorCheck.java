@@ -11,14 +11,15 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// Compares what nodes have done with the history of the actors' rows.
+/// Compares what the simulated nodes did with the history of the actors' rows. It checks that:
 ///
-/// - No incarnation acknowledges a call once any member knows of a later one.
+/// - No incarnation acknowledges a call once any member knows of a later incarnation.
 /// - A fenced write is accepted only from the current incarnation.
-/// - Incarnations grow, restarts stay within their limit, and a dead actor stays dead.
-/// - No two actors that are not dead have one name.
-/// - In the end, when all jobs have ended, only detached actors are left, and those that were
-///   created after the end of their job, which their node ends with their owner.
+/// - Incarnations increase, restarts stay within their limit, and a dead actor stays dead.
+/// - No two living actors have the same name.
+/// - When all jobs have ended, the only living actors are detached ones, and ones that were created
+///   after their job had ended. In the real system, the node stops the latter when their owner
+///   ends.
 final class ActorCheck {
     private record Write(CheckIncarnation fence, long revision) {}
 

@@ -6,8 +6,8 @@ import io.althing.platform.read.OwnState;
 import io.althing.simulation.Workload;
 import io.althing.simulation.WorkloadContext;
 
-/// Machines that each run a node and a driver. See [SimulatedHost] for what they do, and [ActorCheck]
-/// for what must hold.
+/// Simulates machines that each run a node and a driver. [SimulatedHost] describes what they do,
+/// and [ActorCheck] describes what must hold.
 final class ActorWorkload implements Workload {
     private static final int FIRST_CLIENT = 1_201;
 
@@ -33,7 +33,8 @@ final class ActorWorkload implements Workload {
         return feature.equals("tasks") && hosts == 0;
     }
 
-    /// The hosts have stopped their renewals, so all that depends on a session must end.
+    /// Returns whether all sessions, nodes and scheduled placement passes are gone. That must
+    /// happen eventually, because the hosts have stopped renewing their sessions.
     @Override
     public boolean isOver() {
         return hosts == 0

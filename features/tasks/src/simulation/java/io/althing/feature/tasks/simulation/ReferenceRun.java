@@ -14,15 +14,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/// Processes with the runtime's [ReferenceCounter] that create objects, put references into objects,
-/// pass them on, read them and drop them.
+/// Simulates processes that use the runtime's [ReferenceCounter]. They create objects, store
+/// references in objects, send references to each other, read objects, and drop references.
 ///
-/// Each connection keeps its order, but any connection can be delayed for any time. Processes die and
-/// connections break: what is on its way is lost, and each side learns of it later.
+/// Each connection delivers its messages in order, but with any delay. Processes die and
+/// connections break. The messages in flight are then lost, and each side learns of the failure
+/// later.
 ///
 /// No object may be freed while a process can still use a reference to it. The exception is a
-/// reference whose sender or container was lost before its owner knew of it; its user gets an error.
-/// In the end, no object and no count may be left.
+/// reference whose sender, or whose containing object, was lost before the owner learned of the
+/// reference; using it causes an error. At the end, no object and no reference count may be left.
 public final class ReferenceRun {
     private static final int PROCESSES = 5;
     private static final int STEPS = 1_500;
@@ -81,7 +82,7 @@ public final class ReferenceRun {
         public void free(OwnedKey key) {
             List<OwnedKey> inside = contents.remove(key);
             if (inside == null) {
-                // Only a reference that came too late makes an owner count an object again.
+                // An object is freed twice only if a late reference made its owner count it again.
                 require(excused.contains(key), key + " is freed twice");
                 return;
             }
@@ -110,7 +111,7 @@ public final class ReferenceRun {
     private final SplittableRandom random;
     private final List<Peer> peers = new ArrayList<>();
 
-    /// The objects that exist, with the references inside them.
+    /// The objects that exist, each with the references that it contains.
     private final Map<OwnedKey, List<OwnedKey>> contents = new LinkedHashMap<>();
 
     private final Set<OwnedKey> excused = new LinkedHashSet<>();
@@ -124,7 +125,7 @@ public final class ReferenceRun {
         }
     }
 
-    /// Returns the number of references that the run has made.
+    /// Runs one simulation, and returns the number of references that it created.
     ///
     /// @throws AssertionError if an object is freed too early or never
     public static long run(long seed) {
@@ -163,7 +164,7 @@ public final class ReferenceRun {
         } else if (choice < 998) {
             drop(peer);
         } else if (choice == 998 && areTwo) {
-            // Each side takes the other for dead, and frees what only the other holds.
+            // Each side assumes that the other has died, and frees the objects that only the other holds.
             contents.keySet().stream()
                     .filter(key -> List.of(peer.name, other.name).contains(key.owner()))
                     .forEach(excused::add);
@@ -205,7 +206,8 @@ public final class ReferenceRun {
         });
     }
 
-    /// Takes the references out of an object. A program often drops the object right after that.
+    /// Reads an object, and acquires the references that it contains. Half of the time it then
+    /// drops the object, as programs often do.
     private void read(Peer peer, OwnedKey key) {
         if (contents.containsKey(key) && !peer.to(key.owner()).isBroken) {
             requireNonNull(contents.get(key)).forEach(peer::take);

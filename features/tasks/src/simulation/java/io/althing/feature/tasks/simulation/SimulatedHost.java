@@ -22,9 +22,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// A node and a driver with one session. The driver creates actors and groups. The node starts the
-/// actors that any member, however far behind, shows on it, and acknowledges their calls while its
-/// lease certainly lasts. Some sessions are closed, some expire, and some are revoked unnoticed.
+/// Simulates a node and a driver that share one session. The driver creates actors and placement
+/// groups. The node starts every actor that a member shows as placed on it, even if that member
+/// lags behind. The node acknowledges calls only while it is certain that its lease has not
+/// expired. Some sessions are closed, some expire, and some are revoked without the host noticing.
 final class SimulatedHost {
     private static final long THINK_NANOS = 120_000_000L;
     private static final int TTL_SECONDS = 2;
@@ -38,7 +39,8 @@ final class SimulatedHost {
         long safeUntilNanos;
         int job;
 
-        /// Above 0 while it is cut off from the cluster.
+        /// The number of steps for which the host remains cut off from the cluster; 0 while it is
+        /// connected.
         int silentSteps;
 
         Life(long lease) {
@@ -88,7 +90,7 @@ final class SimulatedHost {
             join(member);
         } else if (now.silentSteps > 0) {
             now.silentSteps--;
-            // Actors write over connections of their own.
+            // Actors have their own connections, so they can still write.
             fencedWrite(member, now);
         } else if (now.job != 0) {
             renew(member, now);
@@ -179,7 +181,7 @@ final class SimulatedHost {
             var crashed = now.hosted.pollFirstEntry();
             var stop = new TaskOperation.StopActor(crashed.getKey(), crashed.getValue(), true, "its worker has ended");
             send(member, stop, _ -> {});
-            // The SDK repeats requests, and the first one can arrive late.
+            // Send the request again later: the SDK retries requests, and the first attempt can arrive late.
             recorder.after(client, random.nextLong(SECOND), () -> send(member, stop, _ -> {}));
         } else if (choice == 97) {
             leave(now);

@@ -1,4 +1,4 @@
-/// Simulated nodes and drivers, and the runtime's reference counting among simulated processes.
+/// Simulates nodes and drivers, and the distributed reference counting of the task runtime.
 @NullMarked
 package io.althing.feature.tasks.simulation;
 

@@ -13,8 +13,9 @@ import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
-/// What drivers and workers have told this member, for operators. It is a sample, kept in memory
-/// only. Thread-safe: this object's lock guards all fields.
+/// Collects the reports that drivers and workers send to this member, so that operators can list
+/// recent calls and objects. The reports are only a sample, and are kept only in memory.
+/// Thread-safe: this object's lock guards all fields.
 public final class ProcessReports {
     @Limit(of = "calls of tasks and actors that a member lists", beyond = "the oldest is forgotten")
     private static final int CALLS_MAX = 1_000;
@@ -25,7 +26,7 @@ public final class ProcessReports {
     private static final int CALL_BYTES_MAX = 4 << 10;
     private static final int REPORT_CALLS_MAX = 200;
 
-    /// Of a report without its calls. Further objects are left out.
+    /// The maximum size of the objects that are kept from one report. Further objects are dropped.
     private static final int REPORT_BYTES_MAX = 16 << 10;
 
     private static final int ADDRESS_CHARS_MAX = 256;
@@ -80,7 +81,8 @@ public final class ProcessReports {
         }
     }
 
-    /// Returns a copy without calls, and without fields that this version does not know.
+    /// Returns a copy of the report with at most `objectsMax` objects. The copy has no calls, and
+    /// no fields that this version does not know.
     private static TaskReport withObjects(TaskReport report, int objectsMax) {
         var copy = TaskReport.newBuilder()
                 .setJob(report.getJob())
@@ -92,7 +94,7 @@ public final class ProcessReports {
                 .setObjectBytes(report.getObjectBytes());
         long bytes = 0;
         for (var object : report.getObjectsList()) {
-            // An empty object takes memory too.
+            // Count at least 64 bytes, because an empty object takes memory too.
             bytes += Math.max(64, object.getSerializedSize());
             if (bytes > REPORT_BYTES_MAX || copy.getObjectsCount() == objectsMax) {
                 break;
@@ -102,7 +104,9 @@ public final class ProcessReports {
         return copy.build();
     }
 
-    /// @param job 0 for all
+    /// Returns the current reports and the most recent calls.
+    ///
+    /// @param job the job to list; 0 for all jobs
     @SuppressWarnings("GuardedBy") // The lambda runs at once, while the lock is held.
     synchronized ListTaskReportsResponse list(int job, int limit) {
         var response = ListTaskReportsResponse.newBuilder();

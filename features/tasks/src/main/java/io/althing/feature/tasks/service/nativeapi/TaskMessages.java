@@ -22,13 +22,13 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Converts between the messages of `tasks.proto` and the rows.
+/// Converts between the messages of `tasks.proto` and the stored rows.
 final class TaskMessages {
     private TaskMessages() {}
 
     private static SortedMap<String, Long> parts(Map<String, Double> amounts) {
         SortedMap<String, Long> parts = new TreeMap<>();
-        // Validation refuses what is negative.
+        // A negative amount or NaN becomes -1, which the validation rejects later.
         amounts.forEach(
                 (name, amount) -> parts.put(name, amount >= 0 ? Math.round(amount * TaskLimits.PARTS_PER_UNIT) : -1));
         return parts;

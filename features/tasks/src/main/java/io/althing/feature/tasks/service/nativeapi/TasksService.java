@@ -47,7 +47,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// althing.v1.Tasks.
+/// Implements the gRPC service `althing.v1.Tasks`, with which drivers and nodes change and watch
+/// the control state of tasks and actors.
 public final class TasksService extends TasksGrpc.TasksImplBase {
     private static final ReadPermission TO_SEE = ReadPermission.of(TaskModule.PERMISSION_KEY);
     private static final ReadPermission TO_RUN = ReadPermission.toWrite(TaskModule.PERMISSION_KEY);

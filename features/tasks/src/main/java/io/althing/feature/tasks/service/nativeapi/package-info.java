@@ -1,4 +1,5 @@
-/// The native API of tasks and actors, and what processes report for operators.
+/// Implements the native gRPC API for tasks and actors, and collects the reports that drivers and
+/// workers send for operators.
 @NullMarked
 package io.althing.feature.tasks.service.nativeapi;
 
