@@ -142,7 +142,9 @@ final class Elections {
         if (request.isPreVote()) {
             return "this member is in term " + raftState.term() + " already";
         }
-        return raftState.vote() == null ? "follows leader " + raftState.leader() : "has voted for " + raftState.vote();
+        return raftState.vote() == null
+                ? "follows leader " + raftState.nameOf(raftState.leader())
+                : "has voted for " + raftState.nameOf(raftState.vote());
     }
 
     /// Two members that lose their leader at the same moment and have equal logs would grant each

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,19 @@ public final class Raft {
     /// @param nowNanos the current time on the monotonic clock that [#step] uses
     public Raft(
             MemberId self, RaftOptions options, RandomGenerator random, RecoveredState recoveredState, long nowNanos) {
+        this(self, options, random, recoveredState, nowNanos, MemberId::toString);
+    }
+
+    /// Creates an instance whose events call other members by name.
+    ///
+    /// @param names returns the name of a member; it affects only the reasons in a [RaftEvent]
+    public Raft(
+            MemberId self,
+            RaftOptions options,
+            RandomGenerator random,
+            RecoveredState recoveredState,
+            long nowNanos,
+            Function<MemberId, String> names) {
         RaftLog log = new RaftLog(
                 recoveredState.start(),
                 recoveredState.terms(),
@@ -37,7 +51,7 @@ public final class Raft {
                 recoveredState.appliedIndex(),
                 recoveredState.window(),
                 options.windowMaxBytes());
-        this.raftState = new RaftState(self, options, random, log, recoveredState.hardState(), nowNanos);
+        this.raftState = new RaftState(self, options, random, log, recoveredState.hardState(), nowNanos, names);
         this.leaderReplication = new LeaderReplication(raftState);
         this.elections = new Elections(raftState, leaderReplication::becomeLeader);
         this.followerReplication = new FollowerReplication(raftState);
@@ -191,7 +205,9 @@ public final class Raft {
     }
 
     private String activeLeaderReason() {
-        return raftState.role() instanceof LeaderState ? "is the leader" : "leader " + raftState.leader() + " is alive";
+        return raftState.role() instanceof LeaderState
+                ? "is the leader"
+                : "leader " + raftState.nameOf(raftState.leader()) + " is alive";
     }
 
     /// Replies to a sender of a lower term, so that it learns the current one. Otherwise, with

@@ -4,6 +4,7 @@ import io.althing.raft.log.RaftLog;
 import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ final class RaftState {
     final RaftLog log;
     final EffectBuffer out;
     private final RandomGenerator random;
+    private final Function<MemberId, String> names;
     private long term;
     private @Nullable MemberId vote;
     private RoleState roleState = new RoleState.Follower(null);
@@ -39,8 +41,10 @@ final class RaftState {
             RandomGenerator random,
             RaftLog log,
             HardState hardState,
-            long nowNanos) {
+            long nowNanos,
+            Function<MemberId, String> names) {
         this.self = self;
+        this.names = names;
         this.options = options;
         this.random = random;
         this.log = log;
@@ -59,6 +63,11 @@ final class RaftState {
 
     private long random(long boundNanos) {
         return random.nextLong(boundNanos);
+    }
+
+    /// Returns what the reasons of events call the member.
+    String nameOf(@Nullable MemberId id) {
+        return id == null ? "(unknown)" : names.apply(id);
     }
 
     long term() {

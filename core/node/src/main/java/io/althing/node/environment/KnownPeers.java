@@ -18,11 +18,13 @@ import java.util.UUID;
 /// @param unpublished the ids of directories that must not change either, although they are not
 ///     published yet
 /// @param removed removed members; they are refused with that reason
+/// @param names the names of the members, for log lines
 public record KnownPeers(
         SortedMap<MemberId, List<String>> urls,
         SortedMap<MemberId, UUID> directories,
         SortedMap<MemberId, UUID> unpublished,
-        SortedSet<MemberId> removed) {
+        SortedSet<MemberId> removed,
+        MemberNames names) {
     public static final KnownPeers EMPTY =
             new KnownPeers(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
 
@@ -31,6 +33,15 @@ public record KnownPeers(
         directories = Collections.unmodifiableSortedMap(new TreeMap<>(directories));
         unpublished = Collections.unmodifiableSortedMap(new TreeMap<>(unpublished));
         removed = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
+    }
+
+    /// Creates an instance that knows no names.
+    public KnownPeers(
+            SortedMap<MemberId, List<String>> urls,
+            SortedMap<MemberId, UUID> directories,
+            SortedMap<MemberId, UUID> unpublished,
+            SortedSet<MemberId> removed) {
+        this(urls, directories, unpublished, removed, MemberNames.NONE);
     }
 
     public boolean knows(MemberId id) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Transfers leadership before this member stops (Raft thesis §3.10), so that the cluster is not
@@ -19,6 +20,7 @@ public final class ShutdownLeaderTransfer {
     private final Raft raft;
     private final Supplier<LeaderInfo> leadership;
     private final Consumer<RaftInput> step;
+    private final Function<MemberId, String> names;
     private final long attemptNanos;
     private final List<Runnable> waiting = new ArrayList<>();
     private long endNanos;
@@ -26,10 +28,15 @@ public final class ShutdownLeaderTransfer {
 
     /// @param attemptNanos how long one attempt may take
     public ShutdownLeaderTransfer(
-            Raft raft, Supplier<LeaderInfo> leadership, Consumer<RaftInput> step, long attemptNanos) {
+            Raft raft,
+            Supplier<LeaderInfo> leadership,
+            Consumer<RaftInput> step,
+            Function<MemberId, String> names,
+            long attemptNanos) {
         this.raft = raft;
         this.leadership = leadership;
         this.step = step;
+        this.names = names;
         this.attemptNanos = attemptNanos;
     }
 
@@ -70,7 +77,11 @@ public final class ShutdownLeaderTransfer {
             finish();
             return;
         }
-        LOG.log(System.Logger.Level.INFO, "event=handing_over term={0} to={1}", status.term(), successor.get());
+        LOG.log(
+                System.Logger.Level.INFO,
+                "event=handing_over term={0} to={1}",
+                status.term(),
+                names.apply(successor.get()));
         nextAttemptNanos = nowNanos + attemptNanos;
         step.accept(new RaftInput.TransferLeadership(successor.get()));
     }

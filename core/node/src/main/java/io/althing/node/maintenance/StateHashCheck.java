@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// Compares the members' states at runtime. From time to time the leader appends a check to the
@@ -28,6 +29,7 @@ public final class StateHashCheck {
     private final Environment environment;
     private final Supplier<StoreView> store;
     private final Consumer<Command> write;
+    private final Function<MemberId, String> names;
     private final long everyNanos;
     private final SortedMap<MemberId, Long> reports = new TreeMap<>();
     private long reportedIndex;
@@ -37,11 +39,17 @@ public final class StateHashCheck {
 
     /// @param everyNanos the interval; 0 for never
     public StateHashCheck(
-            Raft raft, Environment environment, Supplier<StoreView> store, Consumer<Command> write, long everyNanos) {
+            Raft raft,
+            Environment environment,
+            Supplier<StoreView> store,
+            Consumer<Command> write,
+            Function<MemberId, String> names,
+            long everyNanos) {
         this.raft = raft;
         this.environment = environment;
         this.store = store;
         this.write = write;
+        this.names = names;
         this.everyNanos = everyNanos;
         this.nextNanos = environment.monotonicClock().nanoTime() + everyNanos;
         this.nextAfterFailureNanos = nextNanos - everyNanos;
@@ -127,7 +135,7 @@ public final class StateHashCheck {
                     System.Logger.Level.ERROR,
                     "event=state_differs kind={0} member={1} index={2}",
                     memberAlarm.kind(),
-                    Long.toHexString(memberAlarm.memberId()),
+                    names.apply(new MemberId(memberAlarm.memberId())),
                     Long.toString(reportedIndex));
             write.accept(new Command.RaiseAlarm(memberAlarm));
         }

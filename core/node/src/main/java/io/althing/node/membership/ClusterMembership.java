@@ -6,6 +6,7 @@ import io.althing.node.Member.MemberView;
 import io.althing.node.MemberOptions;
 import io.althing.node.environment.HandshakeRefusal;
 import io.althing.node.environment.KnownPeers;
+import io.althing.node.environment.MemberNames;
 import io.althing.node.environment.PeerNetwork;
 import io.althing.raft.RaftRole;
 import io.althing.raft.membership.Configuration;
@@ -55,6 +56,7 @@ public final class ClusterMembership {
     private Configuration configuration;
     private Configuration applied;
     private volatile boolean isMarkedRemoved;
+    private volatile MemberNames names = MemberNames.NONE;
 
     /// @param unsupportedLevelHandler called if the cluster uses a feature level that this member
     ///     does not support
@@ -125,6 +127,7 @@ public final class ClusterMembership {
     public synchronized void membership(Supplier<MembershipState> newest) {
         MembershipState before = membershipState;
         membershipState = newest.get();
+        names = MemberNames.of(membershipState, options.self(), options.name());
         if (!before.members().isEmpty() && membershipState.featureLevel() > before.featureLevel()) {
             LOG.log(
                     System.Logger.Level.INFO,
@@ -174,6 +177,11 @@ public final class ClusterMembership {
 
     public void connected(MemberId peer, long nowNanos) {
         connectedSince.putIfAbsent(peer, nowNanos);
+    }
+
+    /// Returns what log lines and messages call the member: see [MemberNames]. Never blocks.
+    public String nameOf(MemberId id) {
+        return names.nameOf(id);
     }
 
     public boolean isSelf(long id) {
@@ -245,7 +253,7 @@ public final class ClusterMembership {
         membershipState.removed().forEach(id -> removed.add(new MemberId(id)));
         removed.removeIf(id -> !isRemoved(id));
         SortedMap<MemberId, UUID> unpublished = hasElection ? connectedDirectories : new TreeMap<>();
-        peerNetwork.knownPeers(new KnownPeers(urls, directories, unpublished, removed));
+        peerNetwork.knownPeers(new KnownPeers(urls, directories, unpublished, removed, names));
     }
 
     /// Whether another member now uses this member's address.
@@ -293,7 +301,7 @@ public final class ClusterMembership {
 
     /// Explains a peer's refusal, and what to do about it.
     public String refusalMessage(MemberId by, HandshakeRefusal reason) {
-        String what = "member " + by + " refuses this member " + options.self() + " (" + options.name() + "): ";
+        String what = "member " + nameOf(by) + " refuses this member " + options.name() + ": ";
         return what
                 + switch (reason) {
                     case WRONG_CLUSTER ->

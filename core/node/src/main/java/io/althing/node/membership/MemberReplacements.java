@@ -59,9 +59,9 @@ public final class MemberReplacements {
     private void replace(MemberRecord member, Consumer<String> answer) {
         LOG.log(
                 System.Logger.Level.WARNING,
-                "event=readmission member={0} name={1} note=\"its files are damaged; it is replaced by a new member\"",
-                Long.toHexString(member.id()),
-                member.name());
+                "event=readmission member={0} old_id={1} note=\"its files are damaged; a new member replaces it\"",
+                member.name(),
+                Long.toHexString(member.id()));
         MembershipChange replace = new MembershipChange.Replace(member.id(), freshId.getAsLong(), member.peerUrls());
         changes.request(
                 null,

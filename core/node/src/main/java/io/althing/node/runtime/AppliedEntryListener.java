@@ -12,6 +12,8 @@ import io.althing.raft.membership.MemberId;
 import io.althing.store.Store;
 import io.althing.store.cluster.MemberAlarm;
 import io.althing.store.module.EntryTime;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /// Passes the events of the applier to the other parts of the member.
@@ -126,16 +128,20 @@ final class AppliedEntryListener implements Applier.Listener {
     @Override
     public void configurationApplied(long index, Configuration configuration) {
         storeFlusher.configuration(index, configuration);
+        clusterMembership.membership(() -> store.get().membership());
         LOG.log(
                 System.Logger.Level.INFO,
                 "event=members voters={0} outgoing={1} learners={2}",
-                configuration.voters(),
-                configuration.outgoing(),
-                configuration.learners());
-        clusterMembership.membership(() -> store.get().membership());
+                names(configuration.voters()),
+                names(configuration.outgoing()),
+                names(configuration.learners()));
         clusterMembership.applied(configuration);
         if (clusterMembership.isRemoved()) {
             core.post(removalShutdown);
         }
+    }
+
+    private List<String> names(Set<MemberId> members) {
+        return members.stream().map(clusterMembership::nameOf).sorted().toList();
     }
 }

@@ -6,6 +6,8 @@ import io.althing.node.metrics.ElectionMetrics;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.raft.RaftEvent;
 import io.althing.raft.RaftRole;
+import io.althing.raft.membership.MemberId;
+import java.util.function.Function;
 import jdk.jfr.FlightRecorder;
 
 /// Logs each event of an election on one line, and measures elections. Used on the core thread
@@ -15,6 +17,7 @@ final class ElectionLogger {
     private static final double NANOS_PER_MILLI = 1e6;
 
     private final String member;
+    private final Function<MemberId, String> names;
     private final MonotonicClock clock;
     private final ElectionMetrics electionMetrics;
     private final LogThrottle logThrottle = new LogThrottle();
@@ -22,8 +25,10 @@ final class ElectionLogger {
     private long leaderlessSinceNanos;
     private long campaignSinceNanos;
 
-    ElectionLogger(String member, MonotonicClock clock, ElectionMetrics electionMetrics) {
+    ElectionLogger(
+            String member, Function<MemberId, String> names, MonotonicClock clock, ElectionMetrics electionMetrics) {
         this.member = member;
+        this.names = names;
         this.clock = clock;
         this.electionMetrics = electionMetrics;
         this.leaderlessSinceNanos = clock.nanoTime();
@@ -35,15 +40,21 @@ final class ElectionLogger {
             case RaftEvent.VoteAnswered(var candidate, var term, var isPreVote, var isGranted, var reason) -> {
                 String event = (isPreVote ? "pre_vote_" : "vote_") + (isGranted ? "granted" : "refused");
                 String details = isGranted ? "" : " reason=\"" + reason + "\"";
-                logThrottled(event + candidate, event, term, " candidate=" + candidate + details, isPreVote);
+                logThrottled(
+                        event + candidate, event, term, " candidate=" + names.apply(candidate) + details, isPreVote);
             }
             case RaftEvent.VoteReceived(var voter, var term, var isPreVote, var isGranted) -> {
                 String event = isPreVote ? "pre_vote_received" : "vote_received";
                 String answer = isGranted ? "granted" : "refused";
-                logThrottled(event + voter + answer, event, term, " voter=" + voter + " answer=" + answer, isPreVote);
+                logThrottled(
+                        event + voter + answer,
+                        event,
+                        term,
+                        " voter=" + names.apply(voter) + " answer=" + answer,
+                        isPreVote);
             }
             case RaftEvent.TransferFailed(var to, var term, var reason) ->
-                write("transfer_failed", term, " to=" + to + " reason=\"" + reason + "\"");
+                write("transfer_failed", term, " to=" + names.apply(to) + " reason=\"" + reason + "\"");
         }
     }
 
@@ -57,7 +68,7 @@ final class ElectionLogger {
             if (wasSelf) {
                 electionMetrics.steppedDown.increment();
             }
-            String leader = wasSelf ? "" : " leader=" + change.leaderBefore();
+            String leader = wasSelf ? "" : " leader=" + names.apply(change.leaderBefore());
             write(wasSelf ? "stepped_down" : "leader_lost", change.term(), leader + reason(change));
         }
         switch (change.to()) {
@@ -96,7 +107,7 @@ final class ElectionLogger {
             event.from = change.from().name();
             event.to = change.to().name();
             event.term = change.term();
-            event.leader = change.leader() == null ? "" : change.leader().toString();
+            event.leader = change.leader() == null ? "" : names.apply(change.leader());
             event.reason = change.reason();
             event.commit();
         }
@@ -110,7 +121,7 @@ final class ElectionLogger {
                 write("stepped_down", change.term(), reason(change));
             }
             onLeaderKnown(nowNanos);
-            write("follows", change.term(), " leader=" + change.leader() + after);
+            write("follows", change.term(), " leader=" + names.apply(change.leader()) + after);
         } else if (change.from() == RaftRole.PRE_CANDIDATE || change.from() == RaftRole.CANDIDATE) {
             String event = change.from() == RaftRole.CANDIDATE ? "election_lost" : "pre_votes_lost";
             logThrottled(event, event, change.term(), reason(change), true);

@@ -68,8 +68,8 @@ final class MemberComponents {
         this.environment = environment;
         this.store = store;
         this.journal = journal;
-        this.elections =
-                new ElectionLogger(options.name(), environment.monotonicClock(), environment.metrics().elections);
+        this.elections = new ElectionLogger(
+                options.name(), this::nameOf, environment.monotonicClock(), environment.metrics().elections);
         long incarnation = environment.random().nextLong();
         var skipped = SkippedCommands.open(
                 environment.disk(), options, journal, store.applied().index());
@@ -143,7 +143,8 @@ final class MemberComponents {
                         options.electionTimeout().toNanos(), options.heartbeat().toNanos()),
                 environment.random(),
                 recovered,
-                environment.monotonicClock().nanoTime());
+                environment.monotonicClock().nanoTime(),
+                this::nameOf);
     }
 
     private ApplyMonitor newApplyMonitor() throws MemberStartException {
@@ -203,6 +204,7 @@ final class MemberComponents {
                 replacement,
                 logRetention,
                 options,
+                this::nameOf,
                 incarnation);
     }
 
@@ -252,6 +254,10 @@ final class MemberComponents {
         SerialSchedulers.runLast(environment.journal(), () -> {});
         // Closes the file for the next journal segment.
         SerialSchedulers.runLast(environment.background(), () -> {});
+    }
+
+    private String nameOf(MemberId id) {
+        return clusterMembership.nameOf(id);
     }
 
     private void requestReadIndex(long readId) {

@@ -35,7 +35,8 @@ final class PeriodicTasks {
         long electionNanos = options.electionTimeout().toNanos();
         this.membershipReconciler =
                 new MembershipReconciler(raft, () -> member.store().membership(), core::step, electionNanos);
-        this.shutdownLeaderTransfer = new ShutdownLeaderTransfer(raft, core::leadership, core::step, electionNanos);
+        this.shutdownLeaderTransfer = new ShutdownLeaderTransfer(
+                raft, core::leadership, core::step, clusterMembership::nameOf, electionNanos);
         PeerAddressCheck peerAddressCheck = new PeerAddressCheck(
                 options.clusterId(),
                 environment.peerNetwork(),
@@ -61,6 +62,7 @@ final class PeriodicTasks {
                 environment,
                 member::store,
                 command -> member.write(command, outcome -> {}),
+                clusterMembership::nameOf,
                 options.stateCheckInterval().toNanos());
     }
 

@@ -17,6 +17,7 @@ import io.althing.store.Store;
 import io.althing.store.engine.Engine;
 import io.althing.store.engine.EngineDirectory;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ final class SnapshotManager {
     private final Installer installer;
     private final LogRetention logRetention;
     private final MemberId self;
+    private final Function<MemberId, String> names;
     private final SnapshotSender sender;
     private final SnapshotDelegation delegation;
     private final SnapshotReceiver receiver;
@@ -63,6 +65,7 @@ final class SnapshotManager {
             Installer installer,
             LogRetention logRetention,
             MemberOptions options,
+            Function<MemberId, String> names,
             long incarnation) {
         this.environment = environment;
         this.journal = journal;
@@ -72,6 +75,7 @@ final class SnapshotManager {
         this.installer = installer;
         this.logRetention = logRetention;
         this.self = options.self();
+        this.names = names;
         this.sender = new SnapshotSender(
                 environment.monotonicClock(),
                 environment.background(),
@@ -84,6 +88,7 @@ final class SnapshotManager {
                 environment.engines()::stage,
                 environment.peerNetwork()::send,
                 this::received,
+                names,
                 environment.metrics().snapshotTransfers);
     }
 
@@ -140,7 +145,7 @@ final class SnapshotManager {
             LOG.log(
                     System.Logger.Level.INFO,
                     "event=snapshot_sending to={0} term={1} at={2}",
-                    to,
+                    names.apply(to),
                     Long.toString(term),
                     point.position());
             environment.metrics().snapshotTransfers.sending(to, now());

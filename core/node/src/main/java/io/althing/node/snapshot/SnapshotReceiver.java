@@ -9,6 +9,7 @@ import io.althing.raft.membership.MemberId;
 import io.althing.store.engine.EngineDirectory;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,7 @@ public final class SnapshotReceiver {
     private final Supplier<EngineDirectory.Staging> stage;
     private final SnapshotSender.MessageSender messageSender;
     private final Received received;
+    private final Function<MemberId, String> names;
     private final SnapshotTransferMetrics metrics;
     private @Nullable Transfer transfer;
     private @Nullable Done done;
@@ -80,10 +82,12 @@ public final class SnapshotReceiver {
             Supplier<EngineDirectory.Staging> stage,
             SnapshotSender.MessageSender messageSender,
             Received received,
+            Function<MemberId, String> names,
             SnapshotTransferMetrics metrics) {
         this.stage = stage;
         this.messageSender = messageSender;
         this.received = received;
+        this.names = names;
         this.metrics = metrics;
     }
 
@@ -103,7 +107,7 @@ public final class SnapshotReceiver {
         LOG.log(
                 System.Logger.Level.INFO,
                 "event=snapshot_receiving from={0} term={1} at={2} bytes={3}",
-                from,
+                names.apply(from),
                 Long.toString(begin.term()),
                 begin.point().position(),
                 Long.toString(fresh.sizeBytes()));

@@ -1,7 +1,6 @@
 package io.althing.node.transport;
 
 import io.althing.node.environment.PeerMessage;
-import io.althing.raft.membership.MemberId;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.CorruptedFrameException;
@@ -42,8 +41,8 @@ public final class FrameCodec {
     /// ignored.
     ///
     /// @param failed called before the connection is closed because of a damaged frame
-    public static ChannelHandler[] reader(MemberId from, Consumer<PeerMessage> messages, Runnable failed) {
-        return new ChannelHandler[] {new FrameDecoder(), new InboundMessageHandler(from, messages, failed)};
+    public static ChannelHandler[] reader(String peerName, Consumer<PeerMessage> messages, Runnable failed) {
+        return new ChannelHandler[] {new FrameDecoder(), new InboundMessageHandler(peerName, messages, failed)};
     }
 
     /// Splits the stream into frames.

@@ -80,8 +80,10 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
         PeerTraffic peerTraffic = network.traffic(from);
         context.pipeline().addLast(peerTraffic.counter());
         context.pipeline()
-                .addLast(
-                        FrameCodec.reader(from, message -> received(from, message), peerTraffic.unreadable::increment));
+                .addLast(FrameCodec.reader(
+                        network.knownPeers().names().nameOf(from),
+                        message -> received(from, message),
+                        peerTraffic.unreadable::increment));
         context.pipeline().remove(this);
         network.peerConnected(from);
     }

@@ -1,7 +1,6 @@
 package io.althing.node.transport;
 
 import io.althing.node.environment.PeerMessage;
-import io.althing.raft.membership.MemberId;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -11,12 +10,12 @@ import java.util.function.Consumer;
 final class InboundMessageHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private static final System.Logger LOG = System.getLogger(InboundMessageHandler.class.getName());
 
-    private final MemberId from;
+    private final String peerName;
     private final Consumer<PeerMessage> messages;
     private final Runnable failed;
 
-    InboundMessageHandler(MemberId from, Consumer<PeerMessage> messages, Runnable failed) {
-        this.from = from;
+    InboundMessageHandler(String peerName, Consumer<PeerMessage> messages, Runnable failed) {
+        this.peerName = peerName;
         this.messages = messages;
         this.failed = failed;
     }
@@ -28,7 +27,7 @@ final class InboundMessageHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOG.log(System.Logger.Level.DEBUG, "event=peer_connection_closed peer={0} reason=\"{1}\"", from, cause);
+        LOG.log(System.Logger.Level.DEBUG, "event=peer_connection_closed peer={0} reason=\"{1}\"", peerName, cause);
         // The rest of a damaged frame fails once more when the connection closes.
         if (context.channel().isOpen()) {
             failed.run();

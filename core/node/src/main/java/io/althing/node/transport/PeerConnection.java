@@ -83,7 +83,11 @@ final class PeerConnection {
                 peer.endpoints().get(attempt.get() % peer.endpoints().size());
         PeerTls tls = endpoint.isEncrypted() ? network.tls() : null;
         if (endpoint.isEncrypted() && tls == null) {
-            LOG.log(System.Logger.Level.WARNING, NO_TLS, peer.id(), endpoint);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    NO_TLS,
+                    network.knownPeers().names().nameOf(peer.id()),
+                    endpoint);
             retry();
             return;
         }

@@ -2,12 +2,14 @@ package io.althing.node.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.althing.node.environment.MemberNames;
 import io.althing.node.metrics.ElectionMetrics;
 import io.althing.raft.RaftEvent;
 import io.althing.raft.RaftRole;
 import io.althing.raft.membership.MemberId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -20,12 +22,14 @@ class ElectionLoggerTest {
     private static final long SECOND = 1_000_000_000L;
     private static final MemberId SELF = new MemberId(1);
     private static final MemberId OTHER = new MemberId(2);
+    private static final MemberNames NAMES =
+            new MemberNames(Map.of(OTHER, "m2", new MemberId(3), "m3", new MemberId(4), ""));
 
     private final List<String> lines = new ArrayList<>();
     private final Logger logger = Logger.getLogger(ElectionLogger.class.getName());
     private final ElectionMetrics electionMetrics = new ElectionMetrics();
     private long nowNanos;
-    private final ElectionLogger log = new ElectionLogger("m1", () -> nowNanos, electionMetrics);
+    private final ElectionLogger log = new ElectionLogger("m1", NAMES::nameOf, () -> nowNanos, electionMetrics);
 
     private final Handler handler = new Handler() {
         @Override
@@ -75,11 +79,11 @@ class ElectionLoggerTest {
         role(RaftRole.CANDIDATE, RaftRole.LEADER, 5, null, SELF, "elected");
         assertThat(lines)
                 .containsExactly(
-                        "event=leader_lost member=m1 term=4 leader=2 reason=\"no message\"",
+                        "event=leader_lost member=m1 term=4 leader=m2 reason=\"no message\"",
                         "event=pre_votes_asked member=m1 term=5 reason=\"no message\"",
-                        "event=pre_vote_received member=m1 term=5 voter=3 answer=granted",
+                        "event=pre_vote_received member=m1 term=5 voter=m3 answer=granted",
                         "event=campaign member=m1 term=5 reason=\"a majority granted the pre-vote\"",
-                        "event=vote_received member=m1 term=5 voter=3 answer=granted",
+                        "event=vote_received member=m1 term=5 voter=m3 answer=granted",
                         "event=elected member=m1 term=5 took_ms=10 leaderless_ms=10");
         assertThat(electionMetrics.won.sum()).isEqualTo(1);
         assertThat(electionMetrics.leaderless.values().count()).isEqualTo(2);
@@ -92,7 +96,7 @@ class ElectionLoggerTest {
         role(RaftRole.LEADER, RaftRole.FOLLOWER, 7, SELF, null, "no contact with a majority");
         assertThat(lines)
                 .contains(
-                        "event=vote_refused member=m1 term=6 candidate=2 reason=\"has voted for 3\"",
+                        "event=vote_refused member=m1 term=6 candidate=m2 reason=\"has voted for 3\"",
                         "event=stepped_down member=m1 term=7 reason=\"no contact with a majority\"");
         assertThat(electionMetrics.steppedDown.sum()).isEqualTo(1);
     }
@@ -121,6 +125,6 @@ class ElectionLoggerTest {
         }
         log.log(new RaftEvent.VoteAnswered(new MemberId(4), 5, true, false, "leader 3 is alive"));
         assertThat(lines).hasSizeBetween(4, 6);
-        assertThat(lines.getLast()).contains("candidate=4");
+        assertThat(lines.getLast()).as("the id stands in for an unknown name").contains("candidate=4");
     }
 }

@@ -54,6 +54,7 @@ class SnapshotTransferTest {
                     directory::stage,
                     (to, message) -> transmit(self, message),
                     (point, staging, began) -> arrived.add(staging),
+                    MemberId::toString,
                     metrics);
         }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.node.environment.PeerMessage;
 import io.althing.raft.RaftMessage;
-import io.althing.raft.membership.MemberId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -22,7 +21,7 @@ class FrameCodecTest {
     private final EmbeddedChannel reader = reader();
 
     private EmbeddedChannel reader() {
-        return new EmbeddedChannel(FrameCodec.reader(new MemberId(1), received::add, failures::incrementAndGet));
+        return new EmbeddedChannel(FrameCodec.reader("m1", received::add, failures::incrementAndGet));
     }
 
     private static ByteBuf bytes(PeerMessage message) {

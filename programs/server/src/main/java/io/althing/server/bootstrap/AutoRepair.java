@@ -50,9 +50,10 @@ public final class AutoRepair {
             Path aside = Quarantine.resetForNewMember(new LocalDisk(), successor.options(config), new SecureRandom());
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "event=quarantined reason=\"{0}\" kept={1} lost={2} member={3}",
+                    "event=quarantined reason=\"{0}\" kept={1} member={2} old_id={3} new_id={4}",
                     damage.getMessage(),
                     aside,
+                    config.name(),
                     Long.toHexString(lost.memberId()),
                     self.id());
             return successor;

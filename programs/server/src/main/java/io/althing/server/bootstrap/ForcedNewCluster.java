@@ -1,7 +1,5 @@
 package io.althing.server.bootstrap;
 
-import io.althing.protocol.etcd.snapshot.SnapshotReader;
-import io.althing.protocol.etcd.snapshot.SnapshotWriter;
 import io.althing.journal.disk.Disk;
 import io.althing.journal.disk.LocalDisk;
 import io.althing.node.BootstrapInfo;
@@ -14,6 +12,8 @@ import io.althing.node.recovery.SnapshotRestore;
 import io.althing.node.recovery.StoredIdentity;
 import io.althing.node.runtime.MemberStartup;
 import io.althing.platform.feature.Features;
+import io.althing.protocol.etcd.snapshot.SnapshotReader;
+import io.althing.protocol.etcd.snapshot.SnapshotWriter;
 import io.althing.raft.membership.MemberId;
 import io.althing.server.config.ServerConfig;
 import io.althing.server.ctl.SnapshotRestoreCommand;
@@ -101,7 +101,7 @@ public final class ForcedNewCluster {
                         + " note=\"add members again; do not start members of the old cluster\"",
                 Long.toHexString(old.clusterId()),
                 Long.toHexString(alone.clusterId()),
-                alone.self(),
+                config.name(),
                 Long.toString(begins.revision()),
                 aside);
     }

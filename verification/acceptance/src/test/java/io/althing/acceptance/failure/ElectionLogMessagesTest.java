@@ -91,9 +91,9 @@ class ElectionLogMessagesTest {
                     .containsSubsequence(
                             "event=leader_lost member=m" + voter,
                             "event=vote_granted member=m" + voter,
-                            "candidate=",
+                            "candidate=m" + winner,
                             "event=follows member=m" + voter)
-                    .containsPattern("event=follows .*leader=[0-9a-f]+ leaderless_ms=\\d+");
+                    .containsPattern("event=follows .*leader=m" + winner + " leaderless_ms=\\d+");
             assertThat(since(cluster, winner, from[winner]))
                     .as("one line per event")
                     .hasSizeLessThan(40);

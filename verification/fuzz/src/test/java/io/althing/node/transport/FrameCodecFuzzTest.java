@@ -2,7 +2,6 @@ package io.althing.node.transport;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.althing.fuzz.Corpus;
-import io.althing.raft.membership.MemberId;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
@@ -23,7 +22,7 @@ class FrameCodecFuzzTest {
     @MethodSource("corpus")
     @FuzzTest
     void aStreamEndsOrGoesOn(byte[] input) {
-        EmbeddedChannel channel = new EmbeddedChannel(FrameCodec.reader(new MemberId(1), message -> {}, () -> {}));
+        EmbeddedChannel channel = new EmbeddedChannel(FrameCodec.reader("m1", message -> {}, () -> {}));
         try {
             int half = input.length / 2;
             channel.writeInbound(Unpooled.wrappedBuffer(input, 0, half));

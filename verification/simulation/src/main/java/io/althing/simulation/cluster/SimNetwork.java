@@ -97,7 +97,7 @@ public final class SimNetwork {
         private final EmbeddedChannel channel;
 
         FrameReader(MemberId from) {
-            channel = new EmbeddedChannel(FrameCodec.reader(from, messages::add, () -> {}));
+            channel = new EmbeddedChannel(FrameCodec.reader(from.toString(), messages::add, () -> {}));
         }
 
         List<PeerMessage> read(ByteBuf stream) {
