@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// Which commands raised alarms refuse, and which alarms are cleared automatically. Commands that
-/// free space are never refused for lack of it.
+/// Decides which commands are refused while an alarm is raised, and which alarms are cleared
+/// automatically. A command that frees space is never refused because space is short.
 final class AlarmPolicy {
     private AlarmPolicy() {}
 
@@ -25,7 +25,8 @@ final class AlarmPolicy {
         return isFull && takesSpace(command) ? Failure.NO_SPACE : null;
     }
 
-    /// Alarms about the state or the disk of a member end when it is removed.
+    /// Clears the `DIVERGED` and `DISK_FULL` alarms of members that have been removed from the
+    /// cluster.
     static void clearForRemovedMembers(PendingState pendingState) {
         for (MemberAlarm memberAlarm : List.copyOf(pendingState.alarms())) {
             boolean isGone = pendingState.membership().removed().contains(memberAlarm.memberId());

@@ -8,28 +8,33 @@ import io.althing.store.encoding.MetaRows;
 import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 
-/// Reads the audit log: changes of the cluster itself, with user and time. Safe from any thread.
+/// Reads the audit log, which records administrative changes (of users, roles and members, for
+/// example) with their user and time. Thread-safe.
 public final class AuditLogReader {
-    /// So many records are kept.
+    /// The maximum number of records that the audit log keeps.
     @Limit(of = "records in the audit log", beyond = "the oldest one of the user who has most is deleted")
     public static final int RECORDS_MAX = 10_000;
 
-    /// A caller needs permission to read these keys. No key in this range need exist.
+    /// To read the audit log, a caller needs read permission for this key range. The range need not
+    /// contain any key.
     public static final KeyRange PERMISSION_RANGE =
             new KeyRange(Bytes.utf8("althing/audit/"), Bytes.utf8("althing/audit0"));
 
-    /// Takes one record.
+    /// A callback that receives the records of the audit log, one at a time.
     public interface Visitor {
-        /// @param place counted from 1 on for the lifetime of the cluster; deleted records leave gaps
-        /// @return whether to continue
+        /// Receives one record.
+        ///
+        /// @param place the sequence number of the record. It counts from 1 over the lifetime of
+        ///     the cluster, and deleted records leave gaps
+        /// @return true to continue with the next record, false to stop
         boolean visit(long place, AuditRecord record);
     }
 
     private AuditLogReader() {}
 
-    /// Shows the published records, the oldest first.
+    /// Passes the published records to the visitor, the oldest first.
     ///
-    /// @param from the first place to show
+    /// @param from the sequence number of the first record to read
     public static void read(Engine engine, long from, Visitor visitor) {
         try (var cursor = engine.scan(Column.META, MetaRows.auditKey(from), MetaRows.auditTo())) {
             boolean isWanted = true;

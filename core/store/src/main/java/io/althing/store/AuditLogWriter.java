@@ -9,14 +9,15 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.TreeMap;
 
-/// Writes the audit log: rows of the meta column, numbered from 1 on. They are no keys with
-/// revisions, as a change of users must not change the revision that clients of etcd see.
+/// Writes the audit log as rows of the engine's meta column, numbered from 1. The records are not
+/// ordinary keys, because a change of users must not raise the revision that etcd clients see.
 final class AuditLogWriter {
 
     private static final Comparator<ArrayDeque<Long>> MOST_THEN_OLDEST =
             Comparator.<ArrayDeque<Long>>comparingInt(places -> -places.size()).thenComparing(ArrayDeque::getFirst);
 
-    /// The places of each user's records, ascending; no list is empty.
+    /// For each user, the sequence numbers of the user's records in ascending order. No list is
+    /// empty.
     private final TreeMap<String, ArrayDeque<Long>> byUser = new TreeMap<>();
 
     private int count;
@@ -39,8 +40,8 @@ final class AuditLogWriter {
         next = place + 1;
     }
 
-    /// Writes a record. If there are too many, this deletes the oldest one of the user who has most, so that
-    /// no user can remove the traces of others.
+    /// Writes a record. If the log is then too long, deletes the oldest record of the user who has
+    /// the most records. So no user can push the records of other users out of the log.
     void add(AuditRecord record, RowWriter rows) {
         rows.write(MetaRows.auditKey(next), record.encode());
         remember(next, record);

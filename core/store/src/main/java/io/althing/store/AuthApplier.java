@@ -17,7 +17,7 @@ final class AuthApplier {
         this.pendingState = pendingState;
     }
 
-    /// Applies a change. Returns why it was refused, or null.
+    /// Applies a change. Returns the reason if the change is refused, or null if it succeeds.
     @Nullable
     Failure apply(AuthChange command) {
         AuthState authState = pendingState.auth();
@@ -69,7 +69,8 @@ final class AuthApplier {
 
     private @Nullable Failure enable(AuthState authState, AuthChange.Enable enable) {
         if (authState.isEnabled()) {
-            // An imported state has no token key: backups must not contain one.
+            // A state that was restored from a backup has no token key, because backups must not contain it. Set
+            // the key now.
             return authState.tokenKey().isEmpty() ? done(authState.enabled(enable.tokenKey())) : null;
         }
         User root = authState.user(User.ROOT);

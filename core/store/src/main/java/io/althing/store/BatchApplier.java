@@ -5,7 +5,8 @@ import io.althing.store.command.CommandResult;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Applies batches: all of their commands in one revision, or none.
+/// Applies a batch of commands atomically: either all commands take effect in one revision, or none
+/// does.
 final class BatchApplier {
     private final PendingState pendingState;
     private final CommandApplier commandApplier;

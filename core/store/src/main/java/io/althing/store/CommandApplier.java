@@ -25,8 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What each command does. Pure: depends only on the pending state and the command. Checks
-/// everything before it changes anything.
+/// Applies each kind of command to the pending state. The outcome depends only on that state and on
+/// the command. A command is validated before it changes anything.
 final class CommandApplier {
     private final PendingState pendingState;
     private final WorkBudget budget;
@@ -57,12 +57,15 @@ final class CommandApplier {
         return containment.applyAll(commands, supervisor, this::apply);
     }
 
-    /// The bytes that the results and the changes of the entry under way hold.
+    /// Returns how many bytes of memory the results and the changes of the current log entry
+    /// occupy.
     long heldBytes() {
         return answers.bytes() + budget.entryBytes();
     }
 
-    /// @param undo takes back the changes of the command
+    /// Applies one command within its work budget.
+    ///
+    /// @param undo rolls back the changes of the command
     private CommandResult apply(Command command, Runnable undo) {
         String user = userOf(command);
         Command plain = command.unwrap();
@@ -136,7 +139,8 @@ final class CommandApplier {
         return commandResult;
     }
 
-    /// Applies a command whose keys are charged to its user, if it has one.
+    /// Applies a command, and counts the keys that it writes against the stored-bytes limit of its
+    /// user, if it has a user.
     private CommandResult charged(Command command) {
         if (!(command instanceof Command.Authenticated(var user, var _, var inner))
                 || !pendingState.auth().isEnabled()) {
@@ -147,7 +151,8 @@ final class CommandApplier {
         return result == null ? failed(Failure.STORED_BYTES_LIMIT) : result;
     }
 
-    /// Applies a command, which may be one of a batch, without ending the revision.
+    /// Applies a command without completing the revision, so that further commands of a batch can
+    /// share the revision.
     CommandResult change(Command command) {
         return switch (command) {
             case Command.Put put -> {
@@ -223,9 +228,10 @@ final class CommandApplier {
         return query.revision() > 0 && query.revision() < pendingState.compactedRevision() ? Failure.COMPACTED : null;
     }
 
-    /// Applies a put that was checked.
+    /// Applies a put that has already been validated.
     CommandResult put(Command.Put put) {
-        // Finding the key is most of the cost of a plain put, and the keyspace has to do it anyway.
+        // The key lookup is most of the cost of a plain put, and the keyspace does it anyway. So look up only if
+        // needed.
         var old = put.returnPrevious() || needsKey(put) ? clients().entry(put.key()) : null;
         KeyValue before = old != null && (put.returnPrevious() || put.keepValue())
                 ? clients().pair(old)
@@ -289,7 +295,7 @@ final class CommandApplier {
     }
 
     private CommandResult expire(Command.ExpireLeases expire) {
-        // A later leader gives each lease its full time again.
+        // Ignore an expiry that an earlier leader proposed: a new leader restarts the TTL of every lease.
         List<Long> ids = expire.leaderTerm() < pendingState.term() ? List.of() : expire.ids();
         budget.lift();
         for (long id : ids) {
@@ -298,7 +304,7 @@ final class CommandApplier {
                 modules.endLease(id, true);
                 pendingState.endCommand();
                 if (budget.isSpent()) {
-                    // The leader proposes the other leases again.
+                    // The leader will propose the remaining leases again.
                     break;
                 }
             }

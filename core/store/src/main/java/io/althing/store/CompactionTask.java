@@ -10,16 +10,18 @@ import io.althing.store.engine.Column;
 import io.althing.store.engine.Engine;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Deletes compacted versions, a bounded number at a time.
+/// Deletes compacted versions from the engine, in steps of bounded size.
 ///
-/// After a compaction at revision R, nothing may be read below R. So for each revision r up to R,
-/// in order, it deletes the versions that were superseded at r, and deletions at r below R. A
-/// deletion at R stays for watchers that start there; the next run begins at that revision again to
-/// delete it. A step that a crash interrupted is repeated: deleting twice is harmless.
+/// After a compaction at revision R, no revision below R can be read. The task goes through the
+/// revisions r up to R in order. It deletes the versions that were superseded at r and, if r is
+/// below R, the records of deletions at r. The record of a deletion at R stays, because a watcher
+/// may start at R; the next compaction begins at R again and deletes it. A step that a crash
+/// interrupted is repeated, which is harmless.
 ///
-/// The progress differs between members and must never be visible in a result.
+/// The progress of this task differs between members, so it must never be visible in a result.
 final class CompactionTask {
-    /// Revisions per step, and changes per step: one revision can hold many.
+    /// A step is limited both in revisions and in changes, because one revision can hold many
+    /// changes.
     private static final int STEP_REVISIONS = 1_000;
 
     private static final int STEP_CHANGES = 10_000;
@@ -35,7 +37,7 @@ final class CompactionTask {
         this.completedRevision = completedRevision(engine);
     }
 
-    /// The last revision whose superseded versions are deleted, as stored in the engine.
+    /// Reads from the engine the revision up to which superseded versions have been deleted.
     static long completedRevision(Engine engine) {
         byte[] row = engine.get(Column.META, MetaRows.compactionKey());
         return row == null ? 0 : new ByteReader(row).readLong();
@@ -45,7 +47,7 @@ final class CompactionTask {
         return completedRevision < compactedRevision;
     }
 
-    /// Returns whether more is left.
+    /// Deletes the next part of the compacted versions. Returns whether more work is left.
     boolean step(long compactedRevision) {
         if (!hasWork(compactedRevision)) {
             return false;
@@ -60,7 +62,7 @@ final class CompactionTask {
             while (cursor.next()) {
                 byte[] row = cursor.key();
                 if (ChangeKey.revision(row) != revision) {
-                    // Not at the revision where this step began, or it would never end.
+                    // Never stop at the revision where this step began, or the task would make no progress.
                     if (revision > completedRevision && (revisions >= STEP_REVISIONS || changes >= STEP_CHANGES)) {
                         done = revision;
                         break;
@@ -83,7 +85,7 @@ final class CompactionTask {
         return hasWork(compactedRevision);
     }
 
-    /// How many old versions were deleted since the store was opened; any thread.
+    /// Returns how many old versions were deleted since the store was opened. Thread-safe.
     long compactedVersions() {
         return compactedVersions.get();
     }

@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/// Turns an exception at apply into a refusal. Apply is deterministic, so all members meet the same
-/// exception; if they stopped, they would stop again at each restart.
+/// Catches an exception while a command is applied, and refuses the command instead of stopping the
+/// member. Apply is deterministic, so all members get the same exception. If they stopped, they
+/// would stop again after every restart.
 ///
-/// What may differ between members passes through and stops the member: unreadable data, failed I/O,
-/// and every `Error`. That includes a stack overflow, whose depth depends on the JIT compiler.
+/// Failures that can differ between members are not caught, and stop the member: unreadable data,
+/// failed I/O, and every `Error`. That includes a stack overflow, because the possible depth
+/// depends on the JIT compiler.
 final class FailureContainment {
     private final PendingState pendingState;
     private final StateMachineModules modules;
@@ -40,7 +42,8 @@ final class FailureContainment {
     }
 
     private CommandResult apply(Command command, BiFunction<Command, Runnable, CommandResult> applier) {
-        // After a savepoint the index copies each node that it changes. A put changes one key, last.
+        // A savepoint is costly: after it, the index copies each node that it changes. A put needs no savepoint,
+        // because it changes only one key, as its last step.
         Runnable undo = command.unwrap() instanceof Command.Put ? () -> {} : pendingState.savepoint();
         long writes = pendingState.engineWrites();
         try {
@@ -55,7 +58,8 @@ final class FailureContainment {
         }
     }
 
-    /// The end of a lease cannot be refused, so a failure takes back only what this handler has changed.
+    /// Runs a module's handler for the end of a lease. The lease must end in any case, so if the
+    /// handler fails, only the handler's own changes are rolled back.
     void leaseEnds(StateMachineModule module, long lease, Runnable handler) {
         supervisor.leaseEnds(module, lease, () -> {
             Runnable undo = pendingState.savepoint();

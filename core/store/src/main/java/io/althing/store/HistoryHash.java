@@ -12,11 +12,13 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// A checksum over all versions up to a revision, except for compacted ones, whether they are
-/// deleted yet or not. A sum, so that their order does not matter.
+/// Computes a checksum over all versions of keys up to a revision. Compacted versions are left out,
+/// even if they are still on disk. The checksum is a sum, so the order of the versions does not
+/// matter.
 final class HistoryHash {
-    /// With more compacted changes than this that are not deleted yet, keys are read in several
-    /// scans, as the versions that they superseded are kept in memory.
+    /// The most compacted but not yet deleted changes that one scan handles. A scan keeps the
+    /// versions that these changes superseded in memory, so with more changes the keys are divided
+    /// among several scans.
     private static final long UNSWEPT_MAX = 500_000;
 
     private final Engine engine;
@@ -31,7 +33,7 @@ final class HistoryHash {
         this.walks = 1 + (int) (Math.max(0, compacted - CompactionTask.completedRevision(engine)) / UNSWEPT_MAX);
     }
 
-    /// See [Store#hash].
+    /// Computes the checksum at a revision; see [Store#hash].
     static CommandResult of(Engine engine, Supplier<PublishedState> view, long revision) {
         while (true) {
             PublishedState now = view.get();
@@ -47,7 +49,7 @@ final class HistoryHash {
             if (view.get().compactedRevision() == now.compactedRevision()) {
                 return new CommandResult.Hashed(present, asked, now.compactedRevision(), hash);
             }
-            // Versions that were compacted meanwhile may have been deleted during the scan.
+            // Try again: a compaction during the scan may have deleted some of the versions.
         }
     }
 
@@ -57,7 +59,7 @@ final class HistoryHash {
             sum += versions(walk, superseded(walk));
         }
         int hash = (int) (sum ^ sum >>> 32);
-        // Also for an empty store, as JSON leaves zeros out.
+        // Never return 0, not even for an empty store, because the JSON form omits fields that are zero.
         return hash == 0 ? 1 : hash;
     }
 
@@ -65,7 +67,7 @@ final class HistoryHash {
         return walks == 1 || Math.floorMod(Arrays.hashCode(ChangeKey.userKey(row)), walks) == walk;
     }
 
-    /// The versions that were superseded up to the compaction and are not deleted yet.
+    /// Returns the rows of versions that are compacted but not yet deleted.
     private Set<Bytes> superseded(int walk) {
         Set<Bytes> rows = new LinkedHashSet<>();
         byte[] from = ChangeKey.from(CompactionTask.completedRevision(engine));

@@ -15,21 +15,25 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the index into the engine from time to time, a bounded step at a time: a start reads the
-/// last complete copy and the changes since, not all changes.
+/// Writes a copy of the in-memory index to the engine from time to time, in steps of bounded size.
+/// This makes a restart fast: it reads the last complete copy and the later changes, instead of all
+/// changes. Used on the apply thread only.
 ///
-/// The copy is of one published state, which does not change while later entries are applied. The
-/// engine keeps the order of batches, so after a crash all versions that a copy refers to exist.
-/// When compaction deletes the record of a deletion, a key in the last copy would exist again after
-/// a restart: such deletions are recorded here until the next copy. Belongs to the applying thread.
+/// A copy is taken from one published state, which is immutable. The engine writes batches in
+/// order, so after a crash all versions that a copy refers to exist.
+///
+/// Compaction can remove the record of a deletion while the last copy still contains the deleted
+/// key. The key would then reappear after a restart. So this class records such deletions
+/// separately until the next copy is complete.
 final class IndexCheckpoint {
-    /// To read a change at the start takes as long as to copy about ten entries. So a copy is made
-    /// once there are many changes, but not so often that it slows writes down.
+    /// The least number of changes between two copies. At a restart, reading one change takes as
+    /// long as copying about ten index entries. So a copy pays off after many changes, but more
+    /// frequent copies would slow writes down.
     private static final long CHANGES_MIN = 250_000;
 
     private static final int KEYS_PER_CHANGE = 2;
 
-    /// An idle member makes a copy after this fraction of the changes.
+    /// An idle member starts a copy earlier: the usual number of changes is divided by this number.
     private static final int IDLE_DIVISOR = 10;
 
     private static final int STEP_PAGES = 8;
@@ -47,28 +51,29 @@ final class IndexCheckpoint {
         this.checkpointRevision = checkpointRevision(engine);
     }
 
-    /// The revision of the last complete copy; 0 if there is none.
+    /// Returns the revision of the last complete copy, or 0 if there is none.
     static long checkpointRevision(Engine engine) {
         byte[] row = engine.get(Column.META, MetaRows.indexCheckpointKey());
         return row == null ? 0 : new ByteReader(row).readLong();
     }
 
-    /// Whether a copy is under way, or many changes have been made since the last one.
+    /// Returns true if a copy is in progress, or if enough changes have been made to start a new
+    /// one.
     boolean isDue(PublishedState publishedState, boolean isIdle) {
         long changes = publishedState.applied().revision() - checkpointRevision;
         long due = Math.max(CHANGES_MIN, publishedState.keys().size() / KEYS_PER_CHANGE);
         return left != null || changes >= (isIdle ? due / IDLE_DIVISOR : due);
     }
 
-    /// Writes the next pages; begins a copy of this state if none is under way. Returns whether
-    /// more is left.
+    /// Writes the next pages of the copy. If no copy is in progress, starts a copy of the given
+    /// state. Returns whether more pages are left.
     boolean step(PublishedState publishedState) {
         var batch = engine.newBatch();
         var entries = left;
         if (entries == null) {
             entries = new Entries(publishedState);
             pages = 0;
-            // Pages of a copy that a crash interrupted.
+            // Delete the pages of an incomplete copy that a crash may have left.
             batch.deleteRange(Column.INDEX, IndexRecord.pagesFrom(checkpointRevision + 1), IndexRecord.pagesFrom(-1));
         }
         for (int i = 0; i < STEP_PAGES && entries.hasMore(); i++) {
@@ -92,7 +97,8 @@ final class IndexCheckpoint {
         return left != null;
     }
 
-    /// Records a deletion whose change is about to be deleted.
+    /// Records that a key was deleted, before compaction removes the row of that deletion.
+    /// Otherwise a restart would load the key from the copy again.
     void recordCompactedDeletion(Engine.Batch batch, byte[] change) {
         boolean isCopied = checkpointRevision > 0 || left != null;
         if (isCopied && ChangeKey.revision(change) > checkpointRevision) {
@@ -100,7 +106,8 @@ final class IndexCheckpoint {
         }
     }
 
-    /// The index records of one state: keyspaces of modules by number, then clients' keys.
+    /// Iterates over the index records of one published state: first the keyspaces of modules in
+    /// the order of their numbers, then the keys of clients.
     private static final class Entries {
         final long revision;
         private final Iterator<KeyspaceState> keyspaces;

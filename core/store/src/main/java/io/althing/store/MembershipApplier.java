@@ -8,7 +8,7 @@ import io.althing.store.command.MembershipChange;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Applies changes of members.
+/// Applies the commands that add, remove, replace, promote and update cluster members.
 final class MembershipApplier {
     private final PendingState pendingState;
 
@@ -16,7 +16,7 @@ final class MembershipApplier {
         this.pendingState = pendingState;
     }
 
-    /// Applies a change. Returns why it was refused, or null.
+    /// Applies a change. Returns the reason if the change is refused, or null if it succeeds.
     @Nullable
     Failure apply(MembershipChange command) {
         MembershipState now = pendingState.membership();
@@ -46,7 +46,8 @@ final class MembershipApplier {
         return null;
     }
 
-    /// A removed member that publishes its record stays removed.
+    /// Stores the name and the other data that a member publishes about itself. The command is
+    /// ignored if the member has been removed.
     private @Nullable Failure publish(MembershipState now, MembershipChange.Publish publish) {
         if (now.removed().contains(publish.id())) {
             return null;

@@ -18,15 +18,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Applies requests to state machine modules, and ends leases, whose keys may be in any keyspace.
+/// Passes requests to the state machine modules. Also ends leases, because the keys of a lease can
+/// be in the keyspace of any module.
 final class ModuleApplier implements ModulePermissions {
     private final PendingState pendingState;
     private final FailureContainment containment;
 
-    /// By number of the module.
+    /// One workspace for each module, sorted by module number.
     private final List<ModuleWorkspace> workspaces = new ArrayList<>();
 
-    /// The user of the command under way; empty if it has none, or if leases have no owners yet.
+    /// The user of the current command, or empty if the command has no user.
     private String user = "";
 
     ModuleApplier(PendingState pendingState, StateMachineModules modules, FailureContainment containment) {
@@ -43,12 +44,13 @@ final class ModuleApplier implements ModulePermissions {
         user = asked instanceof Command.Authenticated named ? named.user() : "";
     }
 
-    /// Returns the owner of a lease that the command under way grants. Those of modules belong to root.
+    /// Returns the owner for a lease that the current command grants: root if a module grants the
+    /// lease for itself, otherwise the user of the command.
     String ownerOfNewLease(boolean isOfModule) {
         return isOfModule ? User.ROOT : user;
     }
 
-    /// Returns whether the user of the command under way may attach something to a lease.
+    /// Returns whether the user of the current command may attach something to the lease.
     boolean mayUse(long lease) {
         return user.isEmpty()
                 || !pendingState.auth().isEnabled()
@@ -65,7 +67,8 @@ final class ModuleApplier implements ModulePermissions {
                 + ", which this member does not have: add it to the class path");
     }
 
-    /// Does not end the command.
+    /// Applies a request to its module and enforces the module's quota. The caller must still end
+    /// the command in the pending state.
     CommandResult apply(Command.ModuleRequest moduleRequest) {
         var workspace = workspace(moduleRequest.module());
         long quota = workspace.module.keyspaceOptions().quotaBytes();
@@ -77,7 +80,8 @@ final class ModuleApplier implements ModulePermissions {
         long bytesBefore = workspace.keyspace.liveBytes();
         var response = workspace.module.apply(moduleRequest, workspace);
         long bytesAfter = workspace.keyspace.liveBytes();
-        // A request that frees space is applied even if a quota was lowered below what is stored.
+        // A request that does not add data is applied even if the module is above its quota, which may have been
+        // lowered.
         if (bytesAfter > quota && bytesAfter > bytesBefore) {
             savepoint.run();
             response = new ModuleRejection("the data of " + workspace.module.name() + " would take " + bytesAfter
@@ -95,10 +99,10 @@ final class ModuleApplier implements ModulePermissions {
         endLease(id, isExpiry, null);
     }
 
-    /// Ends a lease that exists with its keys in all keyspaces.
+    /// Ends an existing lease, deletes its keys in all keyspaces, and notifies the modules.
     ///
-    /// @param by the module that ends it, which is not notified; null if it expired or a client
-    ///     revoked it
+    /// @param by the module that ends the lease, which is not notified; null if the lease expired
+    ///     or a client revoked it
     void endLease(long id, boolean isExpiry, @Nullable ModuleWorkspace by) {
         pendingState.budget().withoutLimit(() -> {
             pendingState.endLease(id, by != null);

@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What one module sees of the pending state, and may change.
+/// Gives one state machine module read and write access to its part of the pending state.
 final class ModuleWorkspace implements Workspace {
     final StateMachineModule module;
     final PendingKeyspace keyspace;
@@ -137,7 +137,8 @@ final class ModuleWorkspace implements Workspace {
 
     @Override
     public long grantLease(Duration ttl) {
-        // Derived from what all members have in common. Clients choose random ids, hence the check.
+        // The id is derived from the revision, so all members choose the same one. A client's random id may collide
+        // with it, so take the first free id.
         long id = pendingState.leases().firstFreeId(1L << 62 | nextRevision() << 10);
         grantLease(id, ttl, true);
         return id;

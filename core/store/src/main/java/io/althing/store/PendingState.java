@@ -30,11 +30,11 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The state that apply works on: the last published one and everything since. Belongs to the
-/// applying thread.
+/// The mutable state that commands are applied to: the last published state plus all later changes.
+/// Used on the apply thread only.
 ///
-/// Changes of one command gather in the keyspaces and become one revision when the command ends;
-/// revisions gather in one engine batch until [#publish].
+/// The keyspaces collect the changes of one command, which become one revision when the command
+/// ends. One engine batch collects the revisions until [#publish] writes it.
 final class PendingState {
     private final Engine engine;
     private final WorkBudget budget = new WorkBudget();
@@ -53,7 +53,8 @@ final class PendingState {
     private long revision;
     private long compactedRevision;
 
-    /// See [io.althing.store.module.Workspace#timeMillis]; 0 before the first entry that has one.
+    /// The cluster time of the last entry that had a time, or 0 before the first such entry. See
+    /// [io.althing.store.module.Workspace#timeMillis].
     private long timeMillis;
 
     private EntryTime entryTime = EntryTime.of(0);
@@ -66,13 +67,15 @@ final class PendingState {
     private Engine.@Nullable Batch batch;
     private long engineWrites;
 
-    /// Whether the command under way has changed a keyspace of a module.
+    /// Whether the current command has changed the keyspace of a module.
     private boolean hasModuleChanges;
 
     private boolean hasUnpublishedModules;
     private List<KeyspaceState> publishedModules;
 
-    /// @param versionReaders by number of the keyspace
+    /// Continues from a published state.
+    ///
+    /// @param versionReaders returns the reader for the keyspace with the given number
     PendingState(Engine engine, IntFunction<VersionReader> versionReaders, PublishedState start) {
         var applied = start.applied();
         this.engine = engine;
@@ -109,7 +112,7 @@ final class PendingState {
         hash.add(entryIndex);
     }
 
-    /// @param time of the entry under way
+    /// Advances the state's time to the time of the current log entry. The time never goes back.
     void advanceTime(EntryTime time) {
         if (time.millis() > timeMillis) {
             timeMillis = time.millis();
@@ -118,7 +121,7 @@ final class PendingState {
         entryTime = time.atLeast(timeMillis);
     }
 
-    /// The budget of the command under way.
+    /// Returns the work budget of the current command.
     WorkBudget budget() {
         return budget;
     }
@@ -127,7 +130,7 @@ final class PendingState {
         return entryTime;
     }
 
-    /// Ends a command: its changes become one revision.
+    /// Ends the current command. If it has changed keys, its changes become one new revision.
     void endCommand() {
         if (staged != null) {
             auth(staged);
@@ -153,7 +156,8 @@ final class PendingState {
         clients.endCommand(revision, batch(), hash, scratch);
     }
 
-    /// A loop, as each command calls this several times.
+    /// Returns whether the current command has changed any key. Uses a loop instead of a stream,
+    /// because each command calls this several times.
     boolean hasChanges() {
         if (clients.hasChanges()) {
             return true;
@@ -166,8 +170,8 @@ final class PendingState {
         return false;
     }
 
-    /// Returns what takes back all changes of the command under way that come after this call, of
-    /// keys and leases.
+    /// Creates a savepoint. Running the returned action rolls back all changes of keys and leases
+    /// that the current command makes after this call.
     Runnable savepoint() {
         var savepoints = new ArrayList<Runnable>();
         AuthState before = staged;
@@ -187,17 +191,18 @@ final class PendingState {
         return index;
     }
 
-    /// The revision of the last command that ended.
+    /// Returns the revision after the last completed command.
     long revision() {
         return revision;
     }
 
-    /// The revision that the command under way makes if it changes anything.
+    /// Returns the revision that the current command creates if it changes a key.
     long nextRevision() {
         return revision + 1;
     }
 
-    /// The revision that a read within the command under way is of.
+    /// Returns the revision that a read inside the current command reports: the new revision if the
+    /// command has already changed a key, otherwise the previous one.
     long readRevision() {
         return hasChanges() ? revision + 1 : revision;
     }
@@ -206,22 +211,23 @@ final class PendingState {
         return compactedRevision;
     }
 
-    /// Clients' keys.
+    /// Returns the keyspace that holds the keys of clients.
     PendingKeyspace clients() {
         return clients;
     }
 
-    /// The keyspaces of state machine modules, by number.
+    /// Returns the keyspaces of the state machine modules, sorted by module number.
     List<PendingKeyspace> modules() {
         return modules;
     }
 
-    /// To be called before the command under way changes a keyspace of a module.
+    /// Notes that the current command changes the keyspace of a module. Must be called before the
+    /// change.
     void moduleChanges() {
         hasModuleChanges = true;
     }
 
-    /// For reads of clients' keys within the command under way.
+    /// Returns the source from which the current command reads the keys of clients.
     PendingSource source() {
         return source;
     }
@@ -230,7 +236,7 @@ final class PendingState {
         return clients.publishedRevision();
     }
 
-    /// The bytes of current keys and values in all keyspaces.
+    /// Returns the accounts that track how many bytes each user stores.
 
     PendingAccounts accounts() {
         return accounts;
@@ -245,15 +251,16 @@ final class PendingState {
         return leases.get(id);
     }
 
-    /// See [io.althing.store.module.KeyspaceView#hasClientLease].
+    /// Returns whether the lease exists and was not granted by a module for itself. See
+    /// [io.althing.store.module.KeyspaceView#hasClientLease].
     boolean hasClientLease(long id) {
         var lease = leases.get(id);
         return lease != null && !lease.isOfModule;
     }
 
-    /// Ends a lease that exists and deletes the clients' keys that are attached to it.
+    /// Ends an existing lease, and deletes the keys of clients that are attached to it.
     ///
-    /// @param isByModule whether a state machine module ends it
+    /// @param isByModule whether a state machine module ends the lease
     void endLease(long id, boolean isByModule) {
         clients.deleteAttached(id, nextRevision());
         leases.remove(id, isByModule);
@@ -268,7 +275,7 @@ final class PendingState {
         return membershipState;
     }
 
-    /// Replaces the membership; writes the rows that differ.
+    /// Replaces the membership, and writes only the rows that have changed.
     void membership(MembershipState next) {
         MembershipRows.differences(membershipState, next, this::writeMeta);
         membershipState = next;
@@ -296,7 +303,7 @@ final class PendingState {
         return authState;
     }
 
-    /// Replaces users and roles; writes the rows that differ.
+    /// Replaces the users and roles, and writes only the rows that have changed.
     void auth(AuthState next) {
         AuthRows.differences(authState, next, this::writeMeta);
         authState = next;
@@ -306,7 +313,8 @@ final class PendingState {
         return staged == null ? authState : staged;
     }
 
-    /// As [#auth(AuthState)] at the end of the command, so that a savepoint can take it back.
+    /// Replaces the users and roles like [#auth(AuthState)], but only when the command ends, so
+    /// that a savepoint can still roll the change back.
     void stage(AuthState next) {
         staged = next;
     }
@@ -319,7 +327,7 @@ final class PendingState {
         return memberAlarms;
     }
 
-    /// Returns whether the alarm was not raised yet.
+    /// Raises an alarm. Returns false if the alarm was already raised.
     boolean raise(MemberAlarm memberAlarm) {
         boolean isNew = memberAlarms.add(memberAlarm);
         if (isNew) {
@@ -333,7 +341,7 @@ final class PendingState {
         return hash.value();
     }
 
-    /// Returns whether the alarm was raised.
+    /// Clears an alarm. Returns false if the alarm was not raised.
     boolean clear(MemberAlarm memberAlarm) {
         boolean wasUp = memberAlarms.remove(memberAlarm);
         if (wasUp) {
@@ -348,7 +356,8 @@ final class PendingState {
         batch().put(Column.META, MetaRows.configurationKey(), encoded);
     }
 
-    /// Writes everything since the last call to the engine, as one batch.
+    /// Writes all changes since the last call to the engine as one batch, and returns the new
+    /// published state.
     PublishedState publish() {
         var state = new MetaRows.State(term, index, revision, compactedRevision, hash.value(), timeMillis);
         var out = batch();
@@ -373,7 +382,8 @@ final class PendingState {
                 compactedRevision);
     }
 
-    /// Grows with each change that has reached the batch of the engine, which no savepoint takes back.
+    /// Returns a counter that grows with each write to the engine's batch. A savepoint cannot roll
+    /// back such a write.
     long engineWrites() {
         return engineWrites;
     }

@@ -10,8 +10,8 @@ import io.althing.store.module.StateMachineModules;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Permissions by the published state. The applying thread decides by the pending one:
-/// [ModuleApplier].
+/// Determines the permissions that requests to modules need, based on the published state. The
+/// apply thread uses [ModuleApplier] instead, which looks at the pending state.
 record PublishedPermissions(StateMachineModules modules, Store store) implements ModulePermissions {
     @Override
     public List<RangePermission> of(Command.ModuleRequest moduleRequest) {

@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Reads the last published state, while later entries are applied. Any thread.
+/// Serves reads from the last published state, while the apply thread goes on with later entries.
+/// Thread-safe.
 final class PublishedReads {
     private final Supplier<PublishedState> view;
     private final VersionReader versionReader;
@@ -65,8 +66,11 @@ final class PublishedReads {
                 planned -> planned.transactionResult(memoryBudget));
     }
 
-    /// @param plan the queries, made from a state that the caller may read
-    /// @param result reads them; called again with a later state if compaction deleted a version
+    /// Checks the caller's permissions and executes a read. If a compaction deletes a needed
+    /// version meanwhile, the read is repeated on a later state.
+    ///
+    /// @param plan chooses the queries to run on a state
+    /// @param result runs the chosen queries
     private CommandResult execute(
             Caller caller,
             KeyOperation asked,
@@ -85,7 +89,7 @@ final class PublishedReads {
                     return failure;
                 }
                 CommandResult answer = result.apply(planned);
-                // Versions that were compacted meanwhile may have been deleted during the read.
+                // Check again: a compaction during the read may have deleted some of the versions.
                 var late = planned.check(view.get());
                 return late == null ? answer : late;
             } catch (MemoryBudget.Refused e) {

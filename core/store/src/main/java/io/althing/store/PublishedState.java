@@ -15,9 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 
-/// One published state of the store. Immutable; readers take it as a whole.
+/// An immutable view of the whole store after some log entry. A reader takes one instance, and so
+/// sees consistent data.
 ///
-/// @param modules the keyspaces of state machine modules, by number
+/// @param modules the keyspaces of the state machine modules, sorted by module number
 record PublishedState(
         KeyspaceState clients,
         List<KeyspaceState> modules,
@@ -31,15 +32,15 @@ record PublishedState(
         long compactedRevision) {
     static final long NEVER_COMPACTED = -1;
 
-    /// etcd counts an empty store as revision 1.
+    /// The revision of an empty store, which is 1 as in etcd.
     static final long FIRST_REVISION = 1;
 
-    /// Clients' keys.
+    /// Returns the index of the keys of clients.
     Tree<KeyEntry> keys() {
         return clients.keys();
     }
 
-    /// The bytes of current keys and values in all keyspaces.
+    /// Returns the total size in bytes of the current keys and values in all keyspaces.
     long liveBytes() {
         long sum = clients.liveBytes();
         for (KeyspaceState module : modules) {
@@ -48,7 +49,7 @@ record PublishedState(
         return sum;
     }
 
-    /// An estimate of the heap that all keyspaces and leases need.
+    /// Estimates how many bytes of heap all keyspaces and leases need.
     long memoryBytes() {
         long sum = clients.memoryBytes() + PendingAccounts.LEASE_BYTES * leases.size();
         for (KeyspaceState module : modules) {
@@ -61,7 +62,7 @@ record PublishedState(
         return AccountEntry.find(accounts, account);
     }
 
-    /// By id.
+    /// Returns all leases, sorted by id.
     List<Store.Lease> leaseList() {
         var cursor = leases.ascending(0);
         var all = new ArrayList<Store.Lease>();

@@ -12,9 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Queries that are read together from one published state.
+/// A list of range queries that all read the same published state.
 record ReadPlan(PublishedSource source, boolean isSucceeded, List<RangeQuery> queries) {
-    /// Decides the branch of a transaction that only reads.
+    /// Evaluates the conditions of a read-only transaction, and returns the queries of the chosen
+    /// branch.
     static ReadPlan of(PublishedSource source, Command.Transaction transaction) {
         boolean holds = new ConditionEvaluator(source).hold(transaction.keyConditions());
         var queries = new ArrayList<RangeQuery>();
@@ -24,7 +25,8 @@ record ReadPlan(PublishedSource source, boolean isSucceeded, List<RangeQuery> qu
         return new ReadPlan(source, holds, queries);
     }
 
-    /// Returns why this state cannot answer one of the queries, or null if it can answer all.
+    /// Returns a failure if a query asks for a revision that is compacted or in the future in the
+    /// given state. Returns null otherwise.
     CommandResult.@Nullable Failed check(PublishedState publishedState) {
         for (RangeQuery query : queries) {
             var failure = check(query, publishedState);

@@ -39,9 +39,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated state: keyspaces, leases, users, members. One thread applies; any thread reads.
+/// The replicated state of one member: keyspaces, leases, users and members.
+///
+/// One thread, the apply thread, calls [#apply] for each committed log entry, and then [#publish]
+/// to make the changes visible. Any thread may read the published state.
 public final class Store implements StoreView, AutoCloseable {
-    /// The bytes that the results of one log entry may take together.
+    /// The maximum total size in bytes of the results of one log entry.
     public static final long ENTRY_RESULT_BYTES_MAX = EntryResultBudget.BYTES_MAX;
 
     private final Engine engine;
@@ -55,7 +58,9 @@ public final class Store implements StoreView, AutoCloseable {
     private volatile PublishedState publishedState;
     private boolean hasUnpublished;
 
-    /// @param watches of an earlier store, by number of the keyspace
+    /// Loads the store from the engine.
+    ///
+    /// @param watches the watchers to take over from an earlier store, by keyspace number
     private Store(Engine engine, StateMachineModules modules, SortedMap<Integer, WatchHub> watches) {
         var start = StoreLoader.load(engine, modules);
         this.engine = engine;
@@ -77,37 +82,40 @@ public final class Store implements StoreView, AutoCloseable {
 
     /// Opens the store in this engine and rebuilds the index.
     ///
-    /// @throws IllegalArgumentException if it has data of another module
+    /// @throws IllegalArgumentException if the engine has data of a module that is not in `modules`
     public static Store open(Engine engine, StateMachineModules modules) {
         return new Store(engine, modules, new TreeMap<>());
     }
 
-    /// Opens a store without modules whose clients' keys have these watchers.
+    /// Opens a store without modules, and uses the given hub for watches on the keys of clients.
     static Store open(Engine engine, WatchHub watches) {
         return new Store(engine, StateMachineModules.NONE, StoreKeyspaces.watches(watches));
     }
 
-    /// Opens a store that replaces this one, with its modules and watchers: each watcher continues
-    /// from its own next revision. Close this one first.
+    /// Opens a store on another engine to replace this store. The new store takes over the modules
+    /// and the watchers, and each watcher continues at its own next revision. Close this store
+    /// first.
     public Store reopenWith(Engine other) {
         return new Store(other, modules, keyspaces.watches());
     }
 
-    /// Applies one log entry without a time.
+    /// Applies one log entry that carries no timestamp.
     public List<CommandResult> apply(long term, long index, List<Command> commands) {
         return apply(term, index, 0, commands);
     }
 
-    /// Applies one log entry, and throws the exception of a command that fails.
+    /// Applies one log entry. If a command throws an exception, this method throws it too, instead
+    /// of refusing the command.
     public List<CommandResult> apply(long term, long index, long timeMillis, List<Command> commands) {
         return apply(term, index, EntryTime.of(timeMillis), commands, ApplySupervisor.STRICT);
     }
 
-    /// Applies one log entry's commands, in order; one result each. Nothing is visible to readers,
-    /// and no result may be returned to a client, before [#publish].
+    /// Applies the commands of one log entry in order, and returns one result for each command.
+    /// Readers see no change before [#publish], and no result may be returned to a client before
+    /// then.
     ///
-    /// @param index the entry's index: exactly one above the last applied one
-    /// @param commands none for entries that only consensus needs
+    /// @param index the index of the entry, which must be exactly one above the last applied index
+    /// @param commands empty for an entry that only Raft itself needs
     public List<CommandResult> apply(
             long term, long index, EntryTime time, List<Command> commands, ApplySupervisor supervisor) {
         pendingState.beginEntry(term, index);
@@ -116,21 +124,23 @@ public final class Store implements StoreView, AutoCloseable {
         return commandApplier.applyEntry(commands, supervisor);
     }
 
-    /// The bytes that the results and the changes of the last entry hold until it is published.
+    /// Returns how many bytes of memory the results and the changes of the last applied entry
+    /// occupy until they are published.
     public long lastHeldBytes() {
         return commandApplier.heldBytes();
     }
 
-    /// Initializes an empty store at a fixed log position, as each initial member does by itself.
+    /// Initializes an empty store with the initial members, at a fixed log position. Each initial
+    /// member of a new cluster does this independently.
     public void bootstrap(long term, long index, Collection<MemberRecord> founders) {
         pendingState.bootstrapAt(term, index, MembershipState.of(founders));
         hasUnpublished = true;
     }
 
-    /// Records the configuration in force as of the last applied entry.
+    /// Records the Raft configuration that is in force at the last applied entry.
     ///
-    /// @param encoded opaque to the store
-    /// @param takingPart all members in it, voters and learners
+    /// @param encoded the configuration, which the store keeps but does not interpret
+    /// @param takingPart the ids of all voters and learners in the configuration
     public void configuration(byte[] encoded, Set<Long> takingPart) {
         pendingState.configuration(encoded);
         pendingState.membership(pendingState.membership().afterConfigurationChange(takingPart));
@@ -138,8 +148,9 @@ public final class Store implements StoreView, AutoCloseable {
         hasUnpublished = true;
     }
 
-    /// The hash of all changes up to the last applied entry, published or not. Members with
-    /// different states have different hashes from then on, with high probability.
+    /// Returns the hash of all changes up to the last applied entry, including unpublished ones.
+    /// Once the states of two members differ, their hashes differ from then on, with high
+    /// probability.
     public long stateHash() {
         return pendingState.stateHash();
     }
@@ -160,19 +171,20 @@ public final class Store implements StoreView, AutoCloseable {
         return CompactionTask.completedRevision(engine) >= compactedRevision();
     }
 
-    /// Deletes a bounded number of compacted versions; returns whether more are left. On the
-    /// applying thread.
+    /// Deletes a bounded number of compacted versions, and returns whether more are left. Call it
+    /// on the apply thread.
     public boolean compactStep() {
         return compactionTask.step(publishedState.compactedRevision());
     }
 
-    /// Whether [#checkpointIndex] should be called now; sooner if the member is idle. On the applying thread.
+    /// Returns whether [#checkpointIndex] should be called now. A checkpoint is due sooner if the
+    /// member is idle. Call it on the apply thread.
     public boolean isIndexCheckpointDue(boolean isIdle) {
         return indexCheckpoint.isDue(publishedState, isIdle);
     }
 
-    /// Writes a bounded part of a copy of the index, which makes the next start quick; returns
-    /// whether more is left. On the applying thread.
+    /// Writes the next part of a copy of the index, which makes the next start fast. Returns
+    /// whether more parts are left. Call it on the apply thread.
     public boolean checkpointIndex() {
         return indexCheckpoint.step(publishedState);
     }
@@ -182,8 +194,8 @@ public final class Store implements StoreView, AutoCloseable {
         return compactionTask.compactedVersions();
     }
 
-    /// Makes the published state durable; any thread. Returns the applied position that is
-    /// durable now.
+    /// Makes the published state durable, and returns the applied position that is now on disk.
+    /// Thread-safe.
     public Applied flush() {
         var published = publishedState.applied();
         engine.flush();
@@ -195,19 +207,22 @@ public final class Store implements StoreView, AutoCloseable {
         return publishedState.applied();
     }
 
-    /// Reads the latest published state, or an older revision of it; safe from any thread.
+    /// Reads a range at the latest published revision or at an older one, as an anonymous caller.
+    /// Thread-safe.
     ///
     /// @return [CommandResult.Range], or [CommandResult.Failed] with COMPACTED or FUTURE_REVISION
     public CommandResult range(RangeQuery query) {
         return range(Caller.ANONYMOUS, query);
     }
 
-    /// As before, with the permissions of a caller: may also fail with them.
+    /// Reads a range like [#range(RangeQuery)] on behalf of a caller. Also fails if the caller
+    /// lacks permission.
     public CommandResult range(Caller caller, RangeQuery query) {
         return range(caller, query, MemoryBudget.UNBOUNDED);
     }
 
-    /// As before, with a limit of the memory for the result: may also fail with its failure.
+    /// Reads a range on behalf of a caller. Also fails if the result does not fit into
+    /// `memoryBudget`.
     public CommandResult range(Caller caller, RangeQuery query, MemoryBudget memoryBudget) {
         return reads.range(caller, query, memoryBudget);
     }
@@ -217,15 +232,16 @@ public final class Store implements StoreView, AutoCloseable {
         return RangeReader.read(reads.source(publishedState), query, MemoryBudget.UNBOUNDED);
     }
 
-    /// Reads the next page of a range; safe from any thread.
+    /// Reads one page of a range. Thread-safe.
     ///
-    /// @return [CommandResult.Range] with the count of this page's range, or
-    ///     [RangePageQuery#NOT_COUNTED]; or [CommandResult.Failed]
+    /// @return [CommandResult.Range] or [CommandResult.Failed]. The count of a result is the number
+    ///     of keys in the range of the query, or [RangePageQuery#NOT_COUNTED]
     public CommandResult rangePage(Caller caller, RangePageQuery piece, MemoryBudget memoryBudget) {
         return reads.page(caller, piece, memoryBudget);
     }
 
-    /// Executes a read-only transaction on the latest published state; safe from any thread.
+    /// Executes a read-only transaction on the latest published state, as an anonymous caller.
+    /// Thread-safe.
     ///
     /// @return [CommandResult.Transaction], or [CommandResult.Failed] with COMPACTED or
     ///     FUTURE_REVISION
@@ -233,12 +249,14 @@ public final class Store implements StoreView, AutoCloseable {
         return read(Caller.ANONYMOUS, transaction);
     }
 
-    /// As before, with the permissions of a caller: may also fail with them.
+    /// Executes a read-only transaction on behalf of a caller. Also fails if the caller lacks
+    /// permission.
     public CommandResult read(Caller caller, Command.Transaction transaction) {
         return read(caller, transaction, MemoryBudget.UNBOUNDED);
     }
 
-    /// As before, with a limit of the memory for the result: may also fail with its failure.
+    /// Executes a read-only transaction on behalf of a caller. Also fails if the result does not
+    /// fit into `memoryBudget`.
     public CommandResult read(Caller caller, Command.Transaction transaction, MemoryBudget memoryBudget) {
         StoreInvariant.check(transaction.isReadOnly(), "a transaction that writes must go through the log");
         return reads.transaction(caller, transaction, memoryBudget);
@@ -324,13 +342,15 @@ public final class Store implements StoreView, AutoCloseable {
         return keyspaces.view(module);
     }
 
-    /// Reads the keyspace of a state machine module that is not resident: reads a later state if
-    /// compaction deletes a version meanwhile.
+    /// Runs a query on the keyspace of a state machine module. Use this method if the module's
+    /// values are not kept in memory: when a compaction deletes a version that the query needs, the
+    /// query is run again on a later state.
     public <T> T read(int module, Function<KeyspaceView, T> query) {
         return keyspaces.read(module, query);
     }
 
-    /// Leases that modules granted or ended since the last call; on the applying thread.
+    /// Returns the ids of the leases that modules have granted or ended since the last call. Call
+    /// it on the apply thread.
     public List<Long> takeModuleLeases() {
         return pendingState.leases().takeChangedByModules();
     }
@@ -377,21 +397,25 @@ public final class Store implements StoreView, AutoCloseable {
         engine.close();
     }
 
-    /// The last applied position and the rolling hash of all changes up to it: equal on all members
-    /// at equal index.
+    /// The position of the last applied log entry, with the revision and the rolling hash of all
+    /// changes up to it. These values are equal on all members at the same index.
     ///
-    /// @param timeMillis of the last entry that has a time; 0 if there was none
-    /// @param configuration recorded by [#configuration]; empty at first
+    /// @param timeMillis the time of the last entry that had a time; 0 if there was none
+    /// @param configuration the Raft configuration that [Store#configuration] has recorded; empty
+    ///     at first
     public record Applied(
             long term, long index, long revision, long stateHash, long timeMillis, byte[] configuration) {}
 
-    /// @param owner the user who granted it; empty if that is not known
+    /// A lease as readers see it.
+    ///
+    /// @param ttl the granted time to live, not the remaining time
+    /// @param owner the user who granted the lease; empty if that is not known
     public record Lease(long id, Duration ttl, String owner) {
         public static Lease ofSeconds(long id, long ttlSeconds) {
             return new Lease(id, Duration.ofSeconds(ttlSeconds), "");
         }
 
-        /// Rounded up, as clients of etcd's API see it.
+        /// Returns the time to live in seconds, rounded up, as etcd's API reports it.
         public long ttlSeconds() {
             return Math.ceilDiv(ttl.toMillis(), 1_000L);
         }

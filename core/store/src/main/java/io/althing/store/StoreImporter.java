@@ -21,11 +21,12 @@ import java.util.Collection;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Fills an empty engine with a state from elsewhere, including its history: the same input makes
-/// the same state and state hash on every machine.
+/// Fills an empty engine with an imported state and its history, for example during a restore. The
+/// same input produces the same state and the same state hash on every machine.
 ///
-/// First the versions of each keyspace in the order of their revisions, then the rest. Versions
-/// that a compaction has not deleted yet may be among them. The import takes effect with [#finish].
+/// First add the versions of each keyspace in the order of their revisions. They may include
+/// compacted versions that were not yet deleted. Then add leases, users and the rest, and call
+/// [#finish], with which the import takes effect.
 public final class StoreImporter {
     private static final int BATCH_BYTES = 4 << 20;
 
@@ -33,7 +34,7 @@ public final class StoreImporter {
     private final RollingHash hash = new RollingHash(0);
     private final ByteWriter scratch = new ByteWriter(1024);
 
-    /// By number.
+    /// The importer of each keyspace, by keyspace number.
     private final TreeMap<Integer, KeyspaceImporter> keyspaces = new TreeMap<>();
 
     private Engine.Batch batch;
@@ -46,19 +47,23 @@ public final class StoreImporter {
         this.batch = engine.newBatch();
     }
 
-    /// Adds a version of a client's key; its revision is not below the one before.
+    /// Adds a version of a client's key. Its revision must not be lower than that of the previous
+    /// version.
     ///
-    /// @param pair for a deletion the key and the revision only
+    /// @param pair the version; of a deletion, only the key and the revision are used
     public void version(KeyValue pair, boolean isDelete) {
         version(KeyspaceId.CLIENTS, pair, isDelete);
     }
 
-    /// Adds a version in the keyspace of a state machine module, as for clients' keys.
+    /// Adds a version of a key to the given keyspace. Its revision must not be lower than that of
+    /// the previous version there.
     public void version(int keyspace, KeyValue pair, boolean isDelete) {
         version(keyspace, pair, isDelete, 0);
     }
 
-    /// Adds a version that is charged to a [io.althing.store.auth.User#account], or with 0 to none.
+    /// Adds a version of a key, and charges it to a user.
+    ///
+    /// @param account the user's [io.althing.store.auth.User#account], or 0 for none
     public void version(int keyspace, KeyValue pair, boolean isDelete, long account) {
         keyspaces
                 .computeIfAbsent(keyspace, number -> new KeyspaceImporter(number, hash, this::write))
@@ -81,17 +86,18 @@ public final class StoreImporter {
         hash.addLease(lease.id(), lease.ttl().toMillis(), lease.owner());
     }
 
-    /// Sets users and roles. Once.
+    /// Sets the users and roles. Call it at most once.
     public void auth(AuthState authState) {
         AuthRows.differences(AuthState.OFF, authState, this::meta);
     }
 
-    /// Sets the members of the new cluster. Once.
+    /// Sets the initial members of the new cluster. Call it at most once.
     public void founders(Collection<MemberRecord> founders) {
         MembershipRows.differences(MembershipState.NONE, MembershipState.of(founders), this::meta);
     }
 
-    /// Adds a record of the audit log, in order.
+    /// Adds a record to the audit log. Add the records in the order of their sequence numbers
+    /// (`place`).
     public void audit(long place, AuditRecord record) {
         StoreInvariant.check(place > 0, "records of the audit log are counted from 1 on");
         meta(MetaRows.auditKey(place), record.encode());
@@ -105,11 +111,12 @@ public final class StoreImporter {
         }
     }
 
-    /// Completes the state and makes it durable.
+    /// Completes the import and makes the state durable.
     ///
-    /// @param present the revision of the state, not below that of the last version
-    /// @param compactedRevision or -1
-    /// @param configuration as in [Store#configuration]
+    /// @param present the current revision of the state, which must not be lower than that of any
+    ///     version
+    /// @param compactedRevision the revision of the last compaction, or -1 if there was none
+    /// @param configuration the encoded Raft configuration, as in [Store#configuration]
     public Store.Applied finish(long term, long index, long present, long compactedRevision, byte[] configuration) {
         long newest = PublishedState.FIRST_REVISION;
         for (KeyspaceImporter keyspace : keyspaces.values()) {

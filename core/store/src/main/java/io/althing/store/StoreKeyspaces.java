@@ -18,13 +18,16 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The keyspaces of a store: clients' keys, and one for each state machine module.
+/// Holds the keyspaces of a store: one for the keys of clients, and one for each state machine
+/// module.
 final class StoreKeyspaces {
     private final SortedMap<Integer, Keyspace> all = new TreeMap<>();
     private final Supplier<PublishedState> published;
     private final Keyspace clients;
 
-    /// @param watches those of an earlier store, by number of the keyspace
+    /// Opens all keyspaces.
+    ///
+    /// @param watches the watchers to take over from an earlier store, by keyspace number
     StoreKeyspaces(
             Engine engine,
             StateMachineModules modules,
@@ -55,7 +58,9 @@ final class StoreKeyspaces {
         return clients;
     }
 
-    /// @throws IllegalArgumentException if this member does not have the module
+    /// Returns the keyspace with this number.
+    ///
+    /// @throws IllegalArgumentException if this member does not have the module with this number
     Keyspace get(int number) {
         var keyspace = all.get(number);
         if (keyspace == null) {
@@ -83,7 +88,7 @@ final class StoreKeyspaces {
         throw new IllegalArgumentException("keyspace " + module + " is not one of a state machine module");
     }
 
-    /// Hands the revisions that were published last to the watchers.
+    /// Passes the newly published revisions to the watchers.
     void publish(PendingState pendingState) {
         clients.watches().publish(pendingState.clients().takePending());
         for (PendingKeyspace module : pendingState.modules()) {
@@ -110,13 +115,14 @@ final class StoreKeyspaces {
         all.values().forEach(keyspace -> keyspace.watches().detach(keyspace.history()));
     }
 
-    /// See [Store#read(int, Function)].
+    /// Runs a query on a module's keyspace, and repeats it if a compaction interferes. See
+    /// [Store#read(int, Function)].
     <T> T read(int module, Function<KeyspaceView, T> query) {
         while (true) {
             try {
                 return query.apply(view(module));
             } catch (VersionCompactedException _) {
-                // The next published state refers to later versions.
+                // Try again: a newer published state no longer refers to the deleted version.
             }
         }
     }

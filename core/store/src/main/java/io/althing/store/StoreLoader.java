@@ -24,8 +24,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Rebuilds the published state from an engine: the index from its last checkpoint and the changes
-/// since.
+/// Loads the published state from an engine when the store is opened. It rebuilds the index from
+/// the last index checkpoint and the changes after it.
 public final class StoreLoader {
     private final Engine engine;
     private final KeyspaceLoader clients;
@@ -45,6 +45,8 @@ public final class StoreLoader {
         return MembershipRows.loadFeatureLevel(engine);
     }
 
+    /// Loads the state that the engine holds.
+    ///
     /// @throws IllegalArgumentException if the engine has data of a module that is not installed
     static PublishedState load(Engine engine, StateMachineModules modules) {
         return new StoreLoader(engine, modules).load();

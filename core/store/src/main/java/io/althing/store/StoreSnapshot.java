@@ -19,32 +19,40 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// One published state with its history, which does not change while the store goes on: every
-/// version that may still be read, and some that compaction has yet to delete. For one thread.
+/// A fixed view of one published state and its history, for copying it while the store goes on
+/// applying entries. It contains every version that can still be read, and possibly some compacted
+/// versions that are not yet deleted. Not thread-safe.
 ///
-/// While it is open the engine keeps the files it refers to. When the engine closes, the next call
-/// throws [io.althing.store.engine.EngineClosedException]: close the snapshot then, the engine
-/// waits.
+/// While a snapshot is open, the engine keeps the files that it refers to. If the engine is being
+/// closed, the next call throws [io.althing.store.engine.EngineClosedException]. Close the snapshot
+/// then, because the engine waits for that.
 public final class StoreSnapshot implements AutoCloseable {
-    /// Takes one version of a key.
+    /// A callback that receives the versions of keys, one at a time.
     public interface Visitor {
-        /// @param pair for a deletion the key and the revision only
+        /// Receives one version.
+        ///
+        /// @param pair the version; for a deletion, only the key and the revision are set
         void visit(KeyValue pair, boolean isDelete) throws IOException;
     }
 
-    /// Takes one version of a key with its [io.althing.store.auth.User#account], which is 0 for none.
+    /// A callback that receives each version of a key with the [io.althing.store.auth.User#account]
+    /// that it is charged to, or 0 for none.
     public interface ChargedVisitor {
         void visit(KeyValue pair, boolean isDelete, long account) throws IOException;
     }
 
-    /// Takes one record of the audit log.
+    /// A callback that receives the records of the audit log, one at a time.
     public interface AuditVisitor {
-        /// @param record as [io.althing.store.cluster.AuditRecord#encode] gives it
+        /// Receives one record.
+        ///
+        /// @param place the sequence number of the record
+        /// @param record the bytes from [io.althing.store.cluster.AuditRecord#encode]
         void visit(long place, byte[] record) throws IOException;
     }
 
     private final PublishedState publishedState;
-    /// One for each keyspace, by number: each is read from the first revision on.
+    /// One cursor for each keyspace, by keyspace number, because each keyspace is read separately
+    /// from the first revision on.
     private final SortedMap<Integer, Engine.Cursor> changes;
 
     private final Engine.Cursor audit;
@@ -68,13 +76,13 @@ public final class StoreSnapshot implements AutoCloseable {
             if (published.get().compactedRevision() == now.compactedRevision()) {
                 return storeSnapshot;
             }
-            // Versions that were compacted meanwhile may be missing in the snapshot.
+            // Try again: a compaction has happened meanwhile, so versions may be missing from the snapshot.
             storeSnapshot.close();
         }
     }
 
     static StoreSnapshot of(PublishedState publishedState, Engine engine) {
-        // Read first: compaction goes on.
+        // Read this before the cursors are opened, because compaction continues concurrently.
         boolean isCompactionDone = CompactionTask.completedRevision(engine) >= publishedState.compactedRevision();
         byte[] end = ChangeKey.from(publishedState.applied().revision() + 1);
         var changes = new TreeMap<Integer, Engine.Cursor>();
@@ -95,7 +103,7 @@ public final class StoreSnapshot implements AutoCloseable {
         return publishedState.applied();
     }
 
-    /// The revision of the last compaction, or -1.
+    /// Returns the revision of the last compaction, or -1 if there was none.
     public long compactedRevision() {
         return publishedState.compactedRevision();
     }
@@ -105,12 +113,13 @@ public final class StoreSnapshot implements AutoCloseable {
         return isCompactionDone;
     }
 
-    /// Every lease, by id.
+    /// Returns all leases, sorted by id.
     public List<Store.Lease> leases() {
         return publishedState.leaseList();
     }
 
-    /// Whether a state machine module granted this lease for itself, so that requests may not name it.
+    /// Returns whether a state machine module granted this lease for its own use. Requests of
+    /// clients cannot refer to such a lease.
     public boolean isOfModule(Store.Lease lease) {
         var entry = publishedState.leases().get(LeaseEntry.keyOf(lease.id()));
         return entry != null && entry.isOfModule;
@@ -124,7 +133,7 @@ public final class StoreSnapshot implements AutoCloseable {
         return publishedState.memberAlarms();
     }
 
-    /// The state machine modules of the member, by number.
+    /// Returns the numbers of the member's state machine modules, in ascending order.
     public List<Integer> modules() {
         return publishedState.modules().stream().map(KeyspaceState::number).toList();
     }
@@ -135,18 +144,21 @@ public final class StoreSnapshot implements AutoCloseable {
                 .anyMatch(state -> state.number() == module && state.keys().size() > 0);
     }
 
-    /// Shows every version of clients' keys in the order in which they were written. Once. Takes as
-    /// much memory as the changes of the largest revision.
+    /// Passes every version of the keys of clients to the visitor, in the order in which they were
+    /// written. Can be called only once. Needs as much memory as the changes of the largest
+    /// revision.
     public void versions(Visitor visitor) throws IOException {
         versions(KeyspaceId.CLIENTS, visitor);
     }
 
-    /// As before, for the keyspace of a state machine module.
+    /// Passes every version in the given keyspace to the visitor, in the order in which they were
+    /// written. Can be called only once for each keyspace.
     public void versions(int keyspace, Visitor visitor) throws IOException {
         chargedVersions(keyspace, (pair, isDelete, _) -> visitor.visit(pair, isDelete));
     }
 
-    /// As before, with the accounts that the versions are charged to.
+    /// Passes every version in the given keyspace to the visitor, with the account that it is
+    /// charged to. Each keyspace can be read only once.
     public void chargedVersions(int keyspace, ChargedVisitor visitor) throws IOException {
         var rows = changes.get(keyspace);
         if (rows == null) {
@@ -182,7 +194,8 @@ public final class StoreSnapshot implements AutoCloseable {
         together.clear();
     }
 
-    /// Shows the audit log, the oldest first. Once.
+    /// Passes the records of the audit log to the visitor, the oldest first. Can be called only
+    /// once.
     public void audit(AuditVisitor visitor) throws IOException {
         while (audit.next()) {
             visitor.visit(MetaRows.auditPlace(audit.key()), audit.value());

@@ -17,18 +17,17 @@ import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/// The published state of a member's store, for everything that reads it and does not apply
-/// entries. Safe from any thread. Each call sees the state of that moment, so two calls may see
-/// different ones.
+/// Read-only access to the published state of a member's store. Thread-safe. Each call sees the
+/// state of that moment, so two calls may see different states.
 public interface StoreView {
-    /// The position of the log that is applied and published.
+    /// Returns the position of the last log entry that is applied and published.
     Store.Applied applied();
 
     default long revision() {
         return applied().revision();
     }
 
-    /// The revision of the last compaction, or -1.
+    /// Returns the revision of the last compaction, or -1 if there was none.
     long compactedRevision();
 
     /// How many old versions compaction has removed since the store was opened.
@@ -37,83 +36,88 @@ public interface StoreView {
     /// Whether the data of compacted versions is removed from the disk.
     boolean isCompactionDone();
 
-    /// Keys of a range with their revisions and leases, without values and without a check of
-    /// permissions.
+    /// Returns the keys of a range with their revisions and leases, but without their values. Does
+    /// not check permissions.
     default CommandResult.Range rangeWithoutValues(KeyRange range) {
         return rangeUnchecked(RangeQuery.withoutValues(range));
     }
 
-    /// Reads the current keys of clients on this thread, without a check of permissions.
+    /// Reads the current keys of clients on the calling thread. Does not check permissions.
     CommandResult.Range rangeUnchecked(RangeQuery query);
 
-    /// The bytes of current keys and values in all keyspaces. Costs little.
+    /// Returns the total size in bytes of the current keys and values in all keyspaces. The call is
+    /// cheap.
     long liveBytes();
 
-    /// An estimate of the heap that keys, resident values and leases need.
+    /// Estimates how many bytes of heap the keys, the values that are kept in memory, and the
+    /// leases need.
     long memoryBytes();
 
-    /// What is charged to the user with this [io.althing.store.auth.User#account].
+    /// Returns the stored bytes and the leases of the user with this
+    /// [io.althing.store.auth.User#account].
     AccountEntry account(long account);
 
-    /// About how many bytes of keys and values the result of a write holds.
+    /// Estimates how many bytes of keys and values the result of this write would contain.
     long estimateResultBytes(KeyOperation keyOperation);
 
-    /// Returns null if there is no such lease.
+    /// Returns the lease with this id, or null if there is none.
     Store.@Nullable Lease lease(long id);
 
     int leaseCount();
 
-    /// Every lease, by id.
+    /// Returns all leases, sorted by id.
     List<Store.Lease> leases();
 
-    /// The keys attached to a lease, in order.
+    /// Returns the keys of clients that are attached to a lease, in key order.
     List<Bytes> leaseKeys(long id);
 
     MembershipState membership();
 
-    /// Users, roles and whether authentication is on.
+    /// Returns the users and roles, and whether authentication is enabled.
     AuthState auth();
 
-    /// Judges what callers may do.
+    /// Returns an authorizer that checks the permissions of callers against the published state.
     Authorizer authorizer();
 
     /// The alarms that are raised.
     SortedSet<MemberAlarm> alarms();
 
-    /// Watches of clients' keys.
+    /// Returns the hub for watching the keys of clients.
     WatchHub watches();
 
-    /// The keyspace of a state machine module.
+    /// Returns a read-only view of the keyspace of a state machine module.
     ///
-    /// @param module its number
+    /// @param module the number of the module
     KeyspaceView keys(int module);
 
-    /// Watches of the keyspace of a state machine module. Its revision lags behind [#revision] while
-    /// nothing changes there.
+    /// Returns the hub for watching the keyspace of a state machine module. The hub's revision lags
+    /// behind [#revision] while nothing changes in that keyspace.
     ///
-    /// @param module its number
+    /// @param module the number of the module
     WatchHub watches(int module);
 
-    /// Asks the engine for the size of its files.
+    /// Returns the number of keys and the size of the store, including the size of the engine's
+    /// files.
     StoreSize size();
 
-    /// Hashes everything at a revision. Takes seconds to minutes: never on a thread that others
-    /// wait for.
+    /// Computes a checksum of all versions of keys up to a revision. This takes seconds to minutes,
+    /// so never call it on a thread that others wait for.
     ///
-    /// @param revision 0 or less for the latest
+    /// @param revision 0 or less for the latest revision
     /// @return [CommandResult.Hashed], or [CommandResult.Failed] with COMPACTED or FUTURE_REVISION
     CommandResult hash(long revision);
 
-    /// Reads the audit log, the oldest record first. Reads from the disk: not on a thread that
-    /// others wait for.
+    /// Reads the audit log, the oldest record first. This reads from the disk, so do not call it on
+    /// a thread that others wait for.
     ///
-    /// @param from the first place to read
+    /// @param from the sequence number of the first record to read
     void readAuditLog(long from, AuditLogReader.Visitor visitor);
 
-    /// Keeps the latest state, to be copied, until it is closed. Writes go on.
+    /// Opens a snapshot of the latest state, which the caller can copy while writes continue. The
+    /// caller must close it.
     StoreSnapshot snapshot();
 
-    /// Gives unused disk space back to the system. Takes as long as writing all data: never on a
-    /// thread that others wait for.
+    /// Returns unused disk space to the operating system. This takes as long as rewriting all data,
+    /// so never call it on a thread that others wait for.
     void defragment();
 }

@@ -12,8 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Transactions: decides every branch by the state before, checks the chosen operations as a whole,
-/// then applies them.
+/// Applies a transaction in three steps. It evaluates all conditions, including nested ones,
+/// against the state before the transaction. It then validates all chosen operations, and only then
+/// executes them.
 final class TransactionApplier {
     private final PendingState pendingState;
     private final CommandApplier commandApplier;
@@ -42,7 +43,8 @@ final class TransactionApplier {
         /// Whether the conditions of each transaction held, in the order of execution.
         final ArrayDeque<Boolean> decisions = new ArrayDeque<>();
 
-        /// What will be executed, in order, nested transactions flattened.
+        /// The operations that will be executed, in order. A nested transaction is replaced by its
+        /// chosen operations.
         final List<KeyOperation> keyOperations = new ArrayList<>();
     }
 
@@ -58,8 +60,9 @@ final class TransactionApplier {
         }
     }
 
-    /// In etcd's order: all puts before any read, and keys before leases. A put outside
-    /// transactions checks its lease first.
+    /// Validates the chosen operations, and returns the first failure or null. The order is etcd's:
+    /// all puts are checked before any read, and the key of a put before its lease. (Outside a
+    /// transaction, a put checks its lease first.)
     private @Nullable Failure check(Path path) {
         for (int i = 0; i < path.keyOperations.size(); i++) {
             if (path.keyOperations.get(i) instanceof Command.Put put) {
@@ -79,8 +82,8 @@ final class TransactionApplier {
         return null;
     }
 
-    /// Whether the key will exist before operation `position`: decided by the last earlier
-    /// operation on the key, else by the state before.
+    /// Returns whether the key will exist when the operation at `position` runs. The last earlier
+    /// operation on the key decides. If there is none, the state before the transaction decides.
     private boolean exists(Bytes key, Path path, int position) {
         pendingState.budget().step(position);
         for (int i = position - 1; i >= 0; i--) {

@@ -4,17 +4,18 @@ import io.althing.store.data.ByteWriter;
 import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEntry;
 
-/// What is charged to one user, found by its [io.althing.store.auth.User#account] as eight bytes.
+/// The stored bytes and the leases of one user. The key of the entry is the user's
+/// [io.althing.store.auth.User#account] number, as eight bytes.
 public final class AccountEntry extends TreeEntry {
-    /// All that counts for the user's limit: current keys and values in all keyspaces, and the memory
-    /// that the user's keys and leases need besides.
+    /// The bytes that count against the user's limit: the user's current keys and values in all
+    /// keyspaces, plus the memory overhead of the user's keys and leases.
     public final long storedBytes;
 
-    /// Commands that were refused by the user's limit since the store was opened. Only for operators: it
-    /// differs between members, so nothing may depend on it.
+    /// How many commands the user's limit has refused since the store was opened. This number is
+    /// only for monitoring: it differs between members, so no decision may depend on it.
     public final long refusals;
 
-    /// The leases that the user owns.
+    /// The number of leases that the user owns.
     public final int leases;
 
     AccountEntry(long account, long storedBytes, long refusals, int leases) {
@@ -25,7 +26,7 @@ public final class AccountEntry extends TreeEntry {
         this.refusals = refusals;
     }
 
-    /// Returns an empty entry for an account that has none.
+    /// Returns the entry of an account, or an entry with all counts 0 if the account has none.
     public static AccountEntry find(Tree<AccountEntry> accounts, long account) {
         var found = accounts.get(keyOf(account));
         return found == null ? new AccountEntry(account, 0, 0, 0) : found;

@@ -5,36 +5,41 @@ import io.althing.store.tree.Tree;
 import io.althing.store.tree.TreeEditor;
 import java.util.function.Supplier;
 
-/// The bytes of current keys and values by the user that they are charged to. The sums are not stored:
-/// each key has its account, and a start adds them up. Belongs to the applying thread.
+/// Sums up the bytes of current keys and values for each user. The sums are not written to disk:
+/// each key records its account, and the sums are computed again when the store is opened. Used on
+/// the apply thread only.
 public final class PendingAccounts {
-    /// An estimate of the memory of a lease, with its timer at the leader. It decides which commands are
-    /// refused, so it changes only with a new feature level.
+    /// The estimated memory of one lease, including its timer on the leader. This number decides
+    /// which commands are refused, so it may change only with a new feature level.
     public static final long LEASE_BYTES = 256;
 
     private final TreeEditor<AccountEntry> accounts;
 
-    /// The sum of all charges, also of those to no account. Only its differences have a meaning.
+    /// The sum of all charges, including those that belong to no account. Only the difference
+    /// between two readings is meaningful.
     long totalBytes;
 
-    /// The account of the user of the command under way; 0 for none.
+    /// The account of the current command's user, or 0 if there is none.
     long writer;
 
     public PendingAccounts(Tree<AccountEntry> start) {
         this.accounts = new TreeEditor<>(start);
     }
 
-    /// Returns the account of a key that is put now. A key is charged to the user who wrote it last; root,
-    /// controllers and expiries change no account.
+    /// Returns the account to charge for a key that is being put. A key is charged to the user who
+    /// wrote it last. Writes by root, by controllers and by lease expiry keep the key's previous
+    /// account.
     ///
-    /// @param account of the version before; 0 for none
+    /// @param account the account of the key's previous version; 0 for none
     public long accountAfter(long account) {
         return writer == 0 ? account : writer;
     }
 
-    /// @param account 0 for none
-    /// @param bytes below 0 to give them back
-    /// @param overheadBytes the memory that is needed besides these bytes
+    /// Adds bytes to an account.
+    ///
+    /// @param account 0 to charge no user
+    /// @param bytes negative to release bytes
+    /// @param overheadBytes the memory that is needed in addition to `bytes`
     public void charge(long account, long bytes, long overheadBytes) {
         totalBytes += bytes + overheadBytes;
         if (account != 0) {
@@ -44,9 +49,10 @@ public final class PendingAccounts {
         }
     }
 
-    /// Counts a lease that begins (1) or ends (-1).
+    /// Counts a lease for its owner.
     ///
-    /// @param owner empty for none
+    /// @param owner empty if the lease has no owner
+    /// @param change 1 when the lease is granted, -1 when it ends
     public void countLease(String owner, int change) {
         long bytes = change * LEASE_BYTES;
         totalBytes += bytes;
@@ -58,7 +64,7 @@ public final class PendingAccounts {
         }
     }
 
-    /// Charges the keys that some work puts to this account.
+    /// Runs `work`, and charges the keys that it puts to the given account.
     public <T> T onAccount(long account, Supplier<T> work) {
         long before = writer;
         writer = account;
@@ -78,7 +84,8 @@ public final class PendingAccounts {
         accounts.put(new AccountEntry(account, before.storedBytes, before.refusals + 1, before.leases));
     }
 
-    /// Returns what takes back all changes that come after this call.
+    /// Creates a savepoint. Running the returned action rolls back all later changes of the
+    /// accounts.
     public Runnable savepoint() {
         var saved = accounts.publish();
         long savedBytes = totalBytes;

@@ -7,11 +7,12 @@ import io.althing.store.data.Limit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Charges what a command writes to its user, and takes the command back if the user then stores more
-/// than its limit.
+/// Enforces the limit on a user's stored bytes. It charges what a command writes to the command's
+/// user, and rolls the command back if the user then exceeds the limit.
 public final class StoredBytesLimit {
-    /// Commands that are allowed while the store is full can add data too, such as sessions, consumer groups
-    /// and dead letters. They go on above the limit, so that a user can finish its work, but not without end.
+    /// Some commands are allowed even while the store is full, yet can add data such as sessions,
+    /// consumer groups and dead letters. So that a user can finish its work, these commands may
+    /// exceed the user's limit, up to twice the limit plus this reserve.
     @Limit(
             of = "data of sessions, consumers and open transactions beyond twice a user's stored-bytes",
             unit = Limit.Unit.BYTES)
@@ -20,13 +21,17 @@ public final class StoredBytesLimit {
     private final PendingAccounts accounts;
     private final Supplier<Runnable> savepoints;
 
-    /// @param savepoints returns what takes back all later changes of the command under way
+    /// Creates the limit check.
+    ///
+    /// @param savepoints creates a savepoint: an action that rolls back all later changes of the
+    ///     current command
     public StoredBytesLimit(PendingAccounts accounts, Supplier<Runnable> savepoints) {
         this.accounts = accounts;
         this.savepoints = savepoints;
     }
 
-    /// Returns the result of the change, or null if the limit refuses it. Does not end the command.
+    /// Runs a change on behalf of a user. Returns its result, or null if the change was rolled back
+    /// because of the limit. The caller must still end the command.
     ///
     /// @param takesSpace false for a command that is allowed while the store is full
     public <T> @Nullable T apply(UserPermissions user, boolean takesSpace, Supplier<T> change) {
@@ -47,11 +52,12 @@ public final class StoredBytesLimit {
         long allBefore = accounts.totalBytes;
         T result = change.get();
         var after = accounts.get(account);
-        // The end of a session can leave more behind than it deletes, such as Consul's lock delays.
+        // A command that ends a lease always fits, because the end of a session can add more than it deletes, such
+        // as Consul's lock delays.
         boolean fits = takesSpace
                 ? after.storedBytes <= limit
                 : (after.storedBytes - RESERVE_BYTES) / 2 <= limit || after.leases < before.leases;
-        // A command that frees space is applied, even if it takes keys over from other users.
+        // A command that frees space overall is applied, even if keys of other users move to this user's account.
         if (fits || after.storedBytes <= before.storedBytes || accounts.totalBytes < allBefore) {
             return result;
         }

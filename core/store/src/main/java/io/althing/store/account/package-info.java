@@ -1,4 +1,4 @@
-/// The stored bytes of each user, and their limit.
+/// Tracks how many bytes each user stores, and enforces each user's limit on them.
 @NullMarked
 package io.althing.store.account;
 

@@ -10,11 +10,12 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Users, roles and whether authentication is on, at one point of the log. Immutable.
+/// The users and roles at one position of the log, and whether authentication is enabled.
+/// Immutable.
 ///
-/// Its own revision grows with every change of users and roles, as in etcd.
+/// As in etcd, this state has its own revision, which grows with every change of users or roles.
 public final class AuthState {
-    /// No users; authentication is off and every request is allowed.
+    /// The initial state: there are no users, authentication is off, and every request is allowed.
     public static final AuthState OFF = new AuthState(false, 1, Bytes.EMPTY, new TreeMap<>(), new TreeMap<>());
 
     private final boolean isEnabled;
@@ -23,7 +24,7 @@ public final class AuthState {
     private final SortedMap<String, User> users;
     private final SortedMap<String, UserRole> userRoles;
 
-    /// Computed when first used.
+    /// A cache of each user's combined permissions, filled on first use.
     private final Map<String, UserPermissions> rights = new ConcurrentHashMap<>();
 
     public AuthState(
@@ -47,7 +48,8 @@ public final class AuthState {
         return revision;
     }
 
-    /// The secret that members sign tokens with; a new one each time authentication is enabled.
+    /// Returns the secret with which members sign tokens. A new secret is chosen each time
+    /// authentication is enabled.
     public Bytes tokenKey() {
         return tokenKey;
     }
@@ -68,7 +70,8 @@ public final class AuthState {
         return userRoles.get(name);
     }
 
-    /// The permissions of a user; none if the user does not exist.
+    /// Returns the combined permissions of a user's roles. A user that does not exist has no
+    /// permissions.
     public UserPermissions permissions(String name) {
         User user = users.get(name);
         return user == null ? UserPermissions.NONE : rights.computeIfAbsent(name, any -> gather(user));
@@ -117,7 +120,7 @@ public final class AuthState {
         return changed(users, next);
     }
 
-    /// Revokes the role from its users too.
+    /// Returns the state without this role. The role is also revoked from all users.
     public AuthState withoutRole(String name) {
         TreeMap<String, UserRole> fewer = new TreeMap<>(userRoles);
         fewer.remove(name);

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A set of keys as ranges that neither overlap nor touch, in order.
+/// A set of keys, stored as sorted ranges that neither overlap nor touch.
 final class KeyRangeSet {
     private final List<KeyRange> parts = new ArrayList<>();
 
@@ -47,7 +47,7 @@ final class KeyRangeSet {
         return part.contains(asked.from()) && includesEnd(part.to(), asked.to());
     }
 
-    /// Whether the set has a key of a range that is not empty.
+    /// Returns whether the set contains at least one key of the range. The range must not be empty.
     boolean overlaps(KeyRange range) {
         return parts.stream().anyMatch(part -> part.contains(range.from()) || range.contains(part.from()));
     }

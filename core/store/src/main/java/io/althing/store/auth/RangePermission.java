@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The access that a role grants to a range.
+/// A permission to read or write a range of keys.
 public record RangePermission(Access access, KeyRange range) {
-    /// Ordinals are on disk: constants are only ever added at the end.
+    /// The kind of access. The ordinals are stored on disk, so add new constants only at the end.
     public enum Access {
         READ,
         WRITE,
@@ -23,14 +23,15 @@ public record RangePermission(Access access, KeyRange range) {
         }
     }
 
-    /// Permissions to write the keys of these names.
+    /// Returns one write permission for each name, which covers exactly the key of that name.
     public static List<RangePermission> writing(List<Bytes> names) {
         return names.stream()
                 .map(name -> new RangePermission(Access.WRITE, KeyRange.single(name)))
                 .toList();
     }
 
-    /// By first key, then by end; a range without end comes last.
+    /// Orders permissions by the start of their range, then by its end. A range without an end
+    /// comes last.
     static final Comparator<RangePermission> BY_RANGE = Comparator.comparing(
                     (RangePermission each) -> each.range.from())
             .thenComparing(each -> each.range, byEnd());

@@ -8,32 +8,38 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// @param passwordHash empty for a user without a password, who authenticates by a certificate only
-/// @param passwordRevision the auth revision at which the password was set: tokens issued for an
-///     earlier one are invalid
-/// @param limits its own, without those of its roles
+/// A user of the cluster, with password, roles and limits. Immutable.
+///
+/// @param passwordHash empty for a user without a password, who can authenticate only with a
+///     certificate
+/// @param passwordRevision the revision of [AuthState] at which the password was set. Tokens that
+///     were issued for an earlier revision are invalid
+/// @param limits the user's own limits, without those of its roles
 public record User(
         String name, String passwordHash, long passwordRevision, SortedSet<String> roles, UserLimits limits) {
     /// The user that must exist before authentication can be enabled.
     public static final String ROOT = "root";
 
-    /// Followed by the name of a protocol: the user on whose behalf its clients act without a login.
+    /// The prefix of the users that stand in for clients without a login. The prefix is followed by
+    /// the name of the client's protocol.
     public static final String ANONYMOUS_PREFIX = "anonymous@";
 
-    /// Each lease of a state machine is charged to it.
+    /// The account of root, computed once because every lease of a state machine module is charged
+    /// to it.
     private static final long ROOT_ACCOUNT = hashOf(ROOT);
 
     public User {
         roles = Collections.unmodifiableSortedSet(new TreeSet<>(roles));
     }
 
-    /// A user without limits of its own.
+    /// Creates a user without limits of its own.
     public User(String name, String passwordHash, long passwordRevision, SortedSet<String> roles) {
         this(name, passwordHash, passwordRevision, roles, UserLimits.NONE);
     }
 
-    /// Returns the number with which the store marks the keys that are charged to the user of this name;
-    /// never 0. It is a hash of the name, so it has a fixed length and needs no table.
+    /// Returns the account number of a user, which is never 0. The store marks each key with the
+    /// account that pays for it. The number is a hash of the name, so it has a fixed length and
+    /// needs no lookup table.
     public static long account(String name) {
         return name.equals(ROOT) ? ROOT_ACCOUNT : hashOf(name);
     }

@@ -3,17 +3,20 @@ package io.althing.store.auth;
 import io.althing.store.data.UnreadableDataException;
 import java.util.Locale;
 
-/// What can be limited for a user. The numbers are in the log and on disk.
+/// The kinds of limit that can be set for a user or a role. Their numbers are stored in the log and
+/// on disk, and must not change.
 public enum UserLimit {
-    /// At each member.
+    /// The user's requests per second, counted separately at each member.
     REQUESTS_PER_SECOND(1),
-    /// Of requests and responses together, at each member.
+    /// The bytes per second of the user's requests and responses together, counted separately at
+    /// each member.
     BYTES_PER_SECOND(2),
-    /// Current keys and values in all keyspaces, see [User#account].
+    /// The bytes of the current keys and values that are charged to the user, in all keyspaces. See
+    /// [User#account].
     STORED_BYTES(3),
-    /// At each member.
+    /// The user's open connections, counted separately at each member.
     CONNECTIONS(4),
-    /// Watches, subscriptions and long polls at each member.
+    /// The user's watches, subscriptions and long polls, counted separately at each member.
     WATCHES(5);
 
     private final int number;
@@ -35,7 +38,8 @@ public enum UserLimit {
         throw new UnreadableDataException("unknown kind of limit: " + number);
     }
 
-    /// The name in errors, metrics and the audit log, such as `requests-per-second`.
+    /// Returns the name of the limit in errors, metrics and the audit log, such as
+    /// `requests-per-second`.
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

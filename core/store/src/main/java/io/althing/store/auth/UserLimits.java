@@ -6,13 +6,15 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The limits that are set for a user or a role, or a change of them.
+/// The limits that are set for a user or a role. The same type describes a change of such limits.
 ///
-/// @param values each above 0; in a change, 0 removes a limit
+/// @param values the value of each limit, which is above 0. In a change, the value 0 removes the
+///     limit
 public record UserLimits(SortedMap<UserLimit, Long> values) {
     public static final UserLimits NONE = new UserLimits(new TreeMap<>());
 
-    /// The value of a limit that is not set. As a value that is set, it lifts the limit of a role.
+    /// The value of a limit that is not set. Setting this value explicitly for a user overrides the
+    /// limit of the user's roles.
     public static final long UNLIMITED = Long.MAX_VALUE;
 
     public UserLimits {
@@ -25,7 +27,7 @@ public record UserLimits(SortedMap<UserLimit, Long> values) {
         return new UserLimits(values);
     }
 
-    /// Returns [#UNLIMITED] for a limit that is not set.
+    /// Returns the value of a limit, or [#UNLIMITED] if the limit is not set.
     public long get(UserLimit limit) {
         return values.getOrDefault(limit, UNLIMITED);
     }
@@ -34,7 +36,8 @@ public record UserLimits(SortedMap<UserLimit, Long> values) {
         return values.isEmpty();
     }
 
-    /// Returns these limits, with those of the change in place of their own.
+    /// Returns these limits after a change: each value in `change` replaces the current one, and 0
+    /// removes the limit.
     public UserLimits with(UserLimits change) {
         var next = new TreeMap<>(values);
         next.putAll(change.values);
@@ -42,7 +45,8 @@ public record UserLimits(SortedMap<UserLimit, Long> values) {
         return new UserLimits(next);
     }
 
-    /// Returns the greater value of each limit that both set, and those that only one sets.
+    /// Merges two sets of limits. If both set a limit, the greater value is taken. If only one sets
+    /// it, that value is taken.
     UserLimits greatest(UserLimits other) {
         var next = new TreeMap<>(values);
         other.values.forEach((limit, value) -> next.merge(limit, value, Math::max));

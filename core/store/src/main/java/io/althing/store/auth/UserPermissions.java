@@ -31,18 +31,20 @@ public final class UserPermissions {
         return isRoot;
     }
 
-    /// The limits in force: the user's own value, else the greatest that one of its roles sets. A user
-    /// with the role root has none.
+    /// Returns the limits that apply to the user. For each limit, the user's own value counts;
+    /// without one, the greatest value among the user's roles counts. A user with the role root has
+    /// no limits.
     public UserLimits limits() {
         return limits;
     }
 
-    /// See [User#account]; 0 for a user with the role root, as which controllers act, too.
+    /// Returns the [User#account] that the user's writes are charged to. Returns 0 for a user with
+    /// the role root, which includes controllers.
     public long account() {
         return account;
     }
 
-    /// Whether everything that this permission covers is allowed.
+    /// Returns whether the user has at least the given permission, for its whole range.
     public boolean includes(RangePermission permission) {
         return (!permission.access().includesRead() || mayRead(permission.range()))
                 && (!permission.access().includesWrite() || mayWrite(permission.range()));

@@ -4,18 +4,20 @@ import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A named set of permissions, at most one for each range, in order of their ranges.
+/// A named set of permissions. The permissions are sorted by key range, and each range occurs at
+/// most once.
 ///
-/// @param limits for each user with this role by itself
+/// @param limits the limits that apply separately to each user with this role
 public record UserRole(String name, List<RangePermission> rangePermissions, UserLimits limits) {
-    /// Users with this role are allowed everything; it need not exist as a record.
+    /// The name of the role that allows everything. It can be granted even if no role of this name
+    /// has been created.
     public static final String ROOT = "root";
 
     public UserRole {
         rangePermissions = List.copyOf(rangePermissions);
     }
 
-    /// A role without limits.
+    /// Creates a role without limits.
     public UserRole(String name, List<RangePermission> rangePermissions) {
         this(name, rangePermissions, UserLimits.NONE);
     }

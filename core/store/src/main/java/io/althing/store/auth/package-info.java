@@ -1,5 +1,6 @@
-/// Users, roles and permissions: values of the state machine. The check whether a caller may
-/// execute a command is `Authorizer`, in the package `io.althing.store.command`.
+/// The immutable values that describe users, roles and permissions in the replicated state. The
+/// check whether a caller may execute a command is `Authorizer`, in the package
+/// `io.althing.store.command`.
 @NullMarked
 package io.althing.store.auth;
 

@@ -1,13 +1,14 @@
 package io.althing.store.cluster;
 
-/// An action as text that does not depend on the version of the program that reads it: the member
-/// that received the request writes it. It contains no secrets and no values.
+/// Describes an administrative action for the audit log. The member that received the request
+/// writes the text, so it does not depend on the version of the program that applies or reads it.
+/// It contains no secrets and no stored values.
 ///
-/// @param type for programs: `user.add`, `member.remove`
-/// @param subject the user, role or member concerned
-/// @param detail empty for none
+/// @param type a fixed name that programs can match, such as `user.add` or `member.remove`
+/// @param subject the user, role or member that the action affects
+/// @param detail further information; may be empty
 public record AuditAction(String type, String subject, String detail) {
-    /// Longer texts are cut.
+    /// The maximum length of the subject and of the detail. Longer texts are truncated.
     static final int CHARS_MAX = 1024;
 
     public AuditAction {

@@ -3,9 +3,9 @@ package io.althing.store.cluster;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 
-/// One change that took effect.
+/// One record of the audit log: an administrative change that took effect.
 ///
-/// @param user of the request; empty while authentication is off
+/// @param user the user who sent the request; empty if authentication was off
 public record AuditRecord(String user, RequestOrigin origin, AuditAction action) {
     public byte[] encode() {
         ByteWriter out = new ByteWriter(128).writeText(user);

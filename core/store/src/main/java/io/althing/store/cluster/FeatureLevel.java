@@ -1,8 +1,11 @@
 package io.althing.store.cluster;
 
-/// Feature levels: which commands all members of a cluster know. A new version of the program may
-/// add commands; they are used only once every member runs a version that knows them, which a
-/// command in the log records. A level is never lowered, as its commands stay in the log.
+/// Defines the feature levels. The cluster's feature level says which commands all of its members
+/// understand.
+///
+/// A new version of the program may add commands at a higher level. They are used only after every
+/// member runs such a version and a command in the log has raised the level. The level is never
+/// lowered, because the new commands stay in the log.
 public final class FeatureLevel {
     /// The level at which a new cluster starts.
     public static final int FIRST = 1;

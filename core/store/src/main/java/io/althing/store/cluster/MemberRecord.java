@@ -2,15 +2,17 @@ package io.althing.store.cluster;
 
 import java.util.List;
 
-/// One member: its addresses, its role, and what it has published.
+/// The replicated record of one member: its addresses, its intended role, and the data that it
+/// publishes about itself after it has started.
 ///
-/// @param name empty until the member has published its record
-/// @param clientUrls empty until then
-/// @param directory the id of its data directory; empty until then
-/// @param replaces the member that it is to replace; 0 if none
-/// @param featureLevel that its program supports; see [FeatureLevel]
-/// @param modules numbers of its state machine modules that not every version has, sorted; empty if
-///     it has not published them
+/// @param name empty until the member has published its data
+/// @param clientUrls empty until the member has published its data
+/// @param directory the id of the member's data directory; empty until the member has published its
+///     data
+/// @param replaces the id of the member that this one is going to replace; 0 if none
+/// @param featureLevel the highest [FeatureLevel] that the member's program supports
+/// @param modules the sorted numbers of the member's state machine modules; empty until the member
+///     has published them
 public record MemberRecord(
         long id,
         String name,
@@ -34,12 +36,13 @@ public record MemberRecord(
         modules = List.copyOf(modules);
     }
 
-    /// A member that has not started yet.
+    /// Creates the record of a member that has not started yet.
     public static MemberRecord notStarted(long id, List<String> peerUrls, VotingStatus votingStatus) {
         return new MemberRecord(id, "", peerUrls, List.of(), "", votingStatus, 0, FeatureLevel.FIRST, List.of());
     }
 
-    /// A member that has not started and replaces this one in the same role.
+    /// Creates the record of a new member that will replace this member in the same role, and has
+    /// not started yet.
     public MemberRecord replacement(long itsId, List<String> itsPeerUrls) {
         return new MemberRecord(itsId, "", itsPeerUrls, List.of(), "", votingStatus, id, FeatureLevel.FIRST, List.of());
     }

@@ -11,10 +11,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The intended members at one point of the log. Immutable.
+/// The members that the cluster is meant to have, at one position of the log. Immutable.
 ///
-/// The leader changes the Raft configuration step by step until it matches. The id of a removed
-/// member is never used again, as in etcd: the old member may have voted under it.
+/// The leader changes the Raft configuration step by step until it matches this state. As in etcd,
+/// the id of a removed member is never used again, because the old member may have voted under that
+/// id.
 public final class MembershipState {
     public static final MembershipState NONE =
             new MembershipState(new TreeMap<>(), new TreeSet<>(), FeatureLevel.FIRST);
@@ -23,7 +24,6 @@ public final class MembershipState {
     private final SortedSet<Long> removed;
     private final int featureLevel;
 
-    /// @param featureLevel see [FeatureLevel]
     public MembershipState(SortedMap<Long, MemberRecord> members, SortedSet<Long> removed, int featureLevel) {
         this.members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
         this.removed = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
@@ -36,7 +36,8 @@ public final class MembershipState {
         return new MembershipState(members, new TreeSet<>(), FeatureLevel.FIRST);
     }
 
-    /// All members by id, with removed ones that are still in the configuration.
+    /// Returns all members by id. This includes removed members that are still in the Raft
+    /// configuration.
     public SortedMap<Long, MemberRecord> members() {
         return members;
     }
@@ -51,8 +52,8 @@ public final class MembershipState {
         return featureLevel;
     }
 
-    /// The level that all members support. A member that has not started may run an older program,
-    /// so it counts with the current level.
+    /// Returns the highest feature level that all members support. A member that has not started
+    /// yet may run an older program, so it is assumed to support only the cluster's current level.
     public int commonFeatureLevel() {
         return members.values().stream()
                 .filter(member -> !removed.contains(member.id()))
@@ -65,10 +66,11 @@ public final class MembershipState {
         return new MembershipState(members, removed, Math.max(featureLevel, level));
     }
 
-    /// Returns a member that lacks a state machine module; null if there is none. A member that has
-    /// not started is not counted: without the module it will refuse to start.
+    /// Returns a member that does not have the given state machine module, or null if all have it.
+    /// Members that have not started yet are ignored, because they will refuse to start without the
+    /// module.
     public @Nullable MemberRecord memberWithoutModule(int module) {
-        // A loop, as each request calls this.
+        // A loop instead of a stream, because every request calls this method.
         for (MemberRecord member : members.values()) {
             if (!removed.contains(member.id())
                     && member.hasStarted()
@@ -83,7 +85,8 @@ public final class MembershipState {
         return removed.contains(id) ? null : members.get(id);
     }
 
-    /// The member that is to replace this one; null if there is none.
+    /// Returns the member that is going to replace the member with this id, or null if there is
+    /// none.
     public @Nullable MemberRecord replacementOf(long id) {
         return members.values().stream()
                 .filter(member -> member.replaces() == id && !removed.contains(member.id()))
@@ -117,7 +120,8 @@ public final class MembershipState {
         return with(member.withVotingStatus(votingStatus));
     }
 
-    /// Updates what a member publishes of itself. Its peer URLs are changed by operators only.
+    /// Returns the state with the data that a member has published about itself. The peer URLs stay
+    /// unchanged, because only operators change them.
     public MembershipState withPublished(
             MemberRecord member,
             String name,
@@ -128,15 +132,18 @@ public final class MembershipState {
         return with(member.withPublished(name, clientUrls, directory, level, modules));
     }
 
-    /// Marks a member as removed. Its record stays until it has left the configuration.
+    /// Returns the state with a member marked as removed. The member's record stays until it has
+    /// left the Raft configuration.
     public MembershipState without(long id) {
         TreeSet<Long> next = new TreeSet<>(removed);
         next.add(id);
         return new MembershipState(members, next, featureLevel);
     }
 
-    /// Deletes the records of members that have left the configuration: removed ones, and those
-    /// that another member has replaced.
+    /// Returns the state without the records of removed or replaced members that have left the Raft
+    /// configuration.
+    ///
+    /// @param takingPart the ids of all members of the new configuration
     public MembershipState afterConfigurationChange(Set<Long> takingPart) {
         TreeMap<Long, MemberRecord> next = new TreeMap<>(members);
         TreeSet<Long> gone = new TreeSet<>(removed);

@@ -1,4 +1,5 @@
-/// Immutable state of the cluster itself: members, feature level, alarms, audit records.
+/// The immutable values that describe the cluster itself: its members, feature level, alarms and
+/// audit records.
 @NullMarked
 package io.althing.store.cluster;
 

@@ -10,12 +10,13 @@ import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Descriptions of changes of the cluster itself, for the audit log. Passwords, their hashes and
-/// token keys are left out.
+/// Describes administrative commands for the audit log. The descriptions never contain passwords,
+/// password hashes or token keys.
 final class AuditActions {
     private AuditActions() {}
 
-    /// Returns null for changes of data and for commands that members propose.
+    /// Returns the description of a command, or null if the command is not audited. Changes of
+    /// data, and commands that members propose by themselves, are not audited.
     static @Nullable AuditAction of(Command command) {
         return switch (command) {
             case AuthChange auth -> of(auth);
@@ -105,7 +106,8 @@ final class AuditActions {
         return String.join(", ", urls);
     }
 
-    /// A readable form of a range. The end of a prefix is the prefix with its last byte raised.
+    /// Formats a range for people to read. A prefix appears as a range whose end is the prefix with
+    /// its last byte increased by one.
     private static String range(KeyRange range) {
         var from = range.from();
         var to = range.to();

@@ -5,15 +5,20 @@ import io.althing.store.auth.UserLimits;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 
-/// Changes of users, roles and authentication. While authentication is on only root is allowed to
-/// make them.
+/// A command that changes users or roles, or switches authentication on or off. While
+/// authentication is on, only root may send these commands.
 public sealed interface AuthChange extends Command {
-    /// @param tokenKey random, chosen by the proposing member
+    /// Switches authentication on.
+    ///
+    /// @param tokenKey a random secret for signing tokens, chosen by the member that proposes the
+    ///     command
     record Enable(Bytes tokenKey) implements AuthChange {}
 
     record Disable() implements AuthChange {}
 
-    /// @param passwordHash never the password; empty for a user without one
+    /// Creates a user.
+    ///
+    /// @param passwordHash the hash, never the password itself; empty for a user without a password
     record AddUser(String name, String passwordHash) implements AuthChange {}
 
     record DeleteUser(String name) implements AuthChange {}

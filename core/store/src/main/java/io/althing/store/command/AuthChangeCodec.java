@@ -4,7 +4,7 @@ import io.althing.store.auth.UserLimits;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 
-/// Changes of users and roles as bytes of the log; see [CommandCodec].
+/// Encodes and decodes changes of users and roles for the log; see [CommandCodec].
 final class AuthChangeCodec {
     private static final int ENABLE = 20;
     private static final int DISABLE = 21;

@@ -14,21 +14,27 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a caller is allowed a request. All branches of a transaction count, also those
-/// that are not executed. Anything that is not allowed is denied. The rules are etcd's, except that leases have owners.
+/// Decides whether a caller has permission for a request. Anything that is not explicitly allowed
+/// is denied. A transaction needs permission for all its branches, even those that are not
+/// executed. The rules are etcd's, except that leases have owners.
+///
+/// Each `check` method returns null if the request is allowed, and otherwise the reason for the
+/// refusal.
 public final class Authorizer {
-    /// For authentication that is off.
+    /// The authorizer that allows everything, which is used while authentication is off.
     public static final Authorizer ALLOW_ALL = forReads(AuthState.OFF);
 
     private final AuthState authState;
 
-    /// Clients' keys that are attached to a lease.
+    /// Returns the keys of clients that are attached to the lease with the given id.
     private final LongFunction<List<Bytes>> leaseKeys;
 
     private final LongFunction<String> leaseOwners;
     private final ModulePermissions modulePermissions;
 
-    /// @param leaseKeys returns clients' keys that are attached to a lease
+    /// Creates an authorizer for one state of the store.
+    ///
+    /// @param leaseKeys returns the keys of clients that are attached to a lease
     /// @param leaseOwners returns the user who granted a lease; empty if that is not known
     public Authorizer(
             AuthState authState,
@@ -41,7 +47,8 @@ public final class Authorizer {
         this.modulePermissions = modulePermissions;
     }
 
-    /// The same, or [#ALLOW_ALL] if authentication is off.
+    /// Creates an authorizer like the constructor, but returns [#ALLOW_ALL] if authentication is
+    /// off.
     public static Authorizer of(
             AuthState authState,
             LongFunction<List<Bytes>> leaseKeys,
@@ -50,39 +57,43 @@ public final class Authorizer {
         return authState.isEnabled() ? new Authorizer(authState, leaseKeys, leaseOwners, modulePermissions) : ALLOW_ALL;
     }
 
-    /// For reads of clients' keys: they depend on users and roles only.
+    /// Creates an authorizer that is only suitable for reads of clients' keys, because it knows no
+    /// leases and no modules.
     public static Authorizer forReads(AuthState authState) {
         return new Authorizer(authState, _ -> List.of(), _ -> "", ModulePermissions.NONE);
     }
 
-    /// Returns why a caller may not read the whole range; null if it may. The other checks return
-    /// the same.
+    /// Returns null if the caller may read the whole range, and otherwise the reason for the
+    /// refusal.
     public @Nullable Failure checkRead(Caller caller, KeyRange range) {
         return authorize(caller, userPermissions -> userPermissions.mayRead(range));
     }
 
-    /// The same for writing.
+    /// Returns null if the caller may write the whole range, and otherwise the reason for the
+    /// refusal.
     public @Nullable Failure checkWrite(Caller caller, KeyRange range) {
         return authorize(caller, userPermissions -> userPermissions.mayWrite(range));
     }
 
-    /// Checks that the caller may read at least one key of a range that is not empty.
+    /// Checks that the caller may read at least one key of the range. The range must not be empty.
     public @Nullable Failure checkReadPartOf(Caller caller, KeyRange range) {
         return authorize(caller, userPermissions -> userPermissions.mayReadPartOf(range));
     }
 
-    /// Checks an operation on clients' keys.
+    /// Checks that the caller may execute an operation on the keys of clients.
     public @Nullable Failure check(Caller caller, KeyOperation keyOperation) {
         return authorize(caller, userPermissions -> allows(caller, userPermissions, keyOperation));
     }
 
-    /// Checks a request that ends a lease or attaches something to it. Its owner may do that. Another user may
-    /// once something is attached, if it may write all of that: it could delete it anyway.
+    /// Checks that the caller may end a lease or attach something to it. The owner of the lease
+    /// always may. Another user may only if something is already attached and that user may write
+    /// all of it, because such a user could delete it anyway.
     public @Nullable Failure checkLease(Caller caller, long leaseId) {
         return authorize(caller, userPermissions -> allowsLease(caller, userPermissions, leaseId));
     }
 
-    /// Returns a lease that a refused command names and that its user may not use; 0 if there is none.
+    /// Explains a refused command: returns the id of a lease that the command refers to and that
+    /// the caller may not use, or 0 if there is none.
     public long forbiddenLease(Caller caller, Command command) {
         return leasesOf(command.unwrap())
                 .filter(lease -> lease != 0 && checkLease(caller, lease) == Failure.PERMISSION_DENIED)
@@ -101,10 +112,11 @@ public final class Authorizer {
         };
     }
 
-    /// Checks the renewal of a lease. The owner may renew it; others need permission to write
-    /// everything that is attached to it.
+    /// Checks that the caller may renew a lease. The owner always may. Other users need permission
+    /// to write everything that is attached to the lease.
     ///
-    /// @param user the owner of a lease for which the store knows none; null if it is not known
+    /// @param user the user to treat as the owner if the store has not recorded one; null if that
+    ///     user is not known
     public @Nullable Failure checkLeaseRenewal(Caller caller, long leaseId, @Nullable String user) {
         boolean isOwn = user != null && user.equals(caller.user());
         return authorize(
@@ -115,7 +127,7 @@ public final class Authorizer {
                                 && allowsLease(caller, userPermissions, leaseId));
     }
 
-    /// Checks a request for clients' keys that are attached to a lease.
+    /// Checks that the caller may read all keys of clients that are attached to a lease.
     public @Nullable Failure checkLeaseKeys(Caller caller, long leaseId) {
         return authorize(
                 caller,
@@ -133,7 +145,7 @@ public final class Authorizer {
         return authorize(caller, userPermissions -> true);
     }
 
-    /// Checks a command of the log.
+    /// Checks that the user who is named in a command of the log may execute that command.
     @Nullable
     public Failure check(Command command) {
         Command asked = command instanceof Command.Audited audited ? audited.command() : command;
@@ -167,7 +179,10 @@ public final class Authorizer {
         };
     }
 
-    /// @param otherUsers whose permissions count, too
+    /// Checks a request to a module.
+    ///
+    /// @param otherUsers further users as whom the client has logged in; each needed permission may
+    ///     come from any of the users
     private @Nullable Failure check(Caller caller, List<String> otherUsers, Command.ModuleRequest request) {
         String user = caller.user();
         if (!authState.isEnabled() || user == null) {
@@ -232,7 +247,8 @@ public final class Authorizer {
                 };
     }
 
-    /// A caller that attaches a key to a lease is also allowed to end it, with all its keys.
+    /// Checks a put. Attaching the key to a lease needs the same permission as ending that lease
+    /// with all its keys.
     private boolean allowsPut(Caller caller, UserPermissions userPermissions, Command.Put put) {
         KeyRange key = KeyRange.single(put.key());
         return userPermissions.mayWrite(key)
@@ -250,7 +266,8 @@ public final class Authorizer {
                 && names.stream().allMatch(name -> userPermissions.mayWrite(KeyRange.single(name)));
     }
 
-    /// Clients' keys that are attached to a lease, and the names that modules have for it.
+    /// Returns the names that protect a lease: the keys of clients that are attached to it, and the
+    /// names that modules report for it.
     private List<Bytes> namesOf(long leaseId) {
         List<Bytes> names = new ArrayList<>(leaseKeys.apply(leaseId));
         names.addAll(modulePermissions.namesOf(leaseId));

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A change that goes through the log. It takes effect as a whole or not at all, on all members
-/// alike.
+/// A change that is replicated through the log. A command takes effect completely or not at all,
+/// and in the same way on all members.
 public sealed interface Command
         permits Command.Put,
                 Command.DeleteRange,
@@ -34,19 +34,20 @@ public sealed interface Command
                 Command.Audited,
                 AuthChange,
                 MembershipChange {
-    /// The command without user and audit record.
+    /// Returns the command without its [Authenticated] and [Audited] wrappers.
     default Command unwrap() {
         return this;
     }
 
-    /// This command with its caller, and with an audit record if it changes the cluster itself.
+    /// Wraps this command with the caller's user. An administrative command also gets an audit
+    /// record, if the caller has an origin.
     default Command onBehalfOf(Caller caller) {
         return onBehalfOf(caller, caller.origin() == null ? null : AuditActions.of(this));
     }
 
-    /// As before, with another description.
+    /// Wraps this command with the caller's user and with the given audit record.
     ///
-    /// @param auditAction recorded if the caller has an origin; null for nothing
+    /// @param auditAction recorded only if the caller has an origin; null to record nothing
     default Command onBehalfOf(Caller caller, @Nullable AuditAction auditAction) {
         var command = withUser(caller);
         var requestOrigin = caller.origin();
@@ -55,8 +56,9 @@ public sealed interface Command
                 : new Audited(requestOrigin, auditAction, command);
     }
 
-    /// Members propose these commands without a user. An anonymous caller gets an empty one, so
-    /// that the two differ.
+    /// Wraps this command with the caller's user. Members propose some commands, such as alarms and
+    /// compactions, without any user. An anonymous client therefore gets the empty user name for
+    /// them, so that it is not mistaken for a member.
     private Command withUser(Caller caller) {
         String user = caller.user();
         boolean isTakenForAMembers = this instanceof RaiseAlarm
@@ -69,7 +71,10 @@ public sealed interface Command
         return new Authenticated(user, this);
     }
 
-    /// @param returnPrevious whether the result has the pair before the write
+    /// Writes the value of a key.
+    ///
+    /// @param lease the lease to attach the key to, or 0 for none
+    /// @param returnPrevious whether the result contains the key's previous version
     /// @param keepValue whether to keep the current value (`value` is then empty); fails if the key
     ///     does not exist
     /// @param keepLease whether to keep the current lease (`lease` is then 0); fails if the key
@@ -79,8 +84,8 @@ public sealed interface Command
 
     record DeleteRange(KeyRange range, boolean returnPrevious) implements Command, KeyOperation {}
 
-    /// Executes `success` if all conditions hold in the state before, else `failure`. Nested
-    /// transactions have their own conditions.
+    /// Executes the operations in `success` if all conditions hold before the transaction, and
+    /// otherwise those in `failure`. Nested transactions have their own conditions.
     record Transaction(List<KeyCondition> keyConditions, List<KeyOperation> success, List<KeyOperation> failure)
             implements Command, KeyOperation {
         public Transaction {
@@ -89,7 +94,8 @@ public sealed interface Command
             failure = List.copyOf(failure);
         }
 
-        /// Whether no branch can change anything, so that it does not go through the log.
+        /// Returns whether both branches contain only range reads. Such a transaction need not go
+        /// through the log.
         public boolean isReadOnly() {
             return areReads(success) && areReads(failure);
         }
@@ -107,8 +113,10 @@ public sealed interface Command
     /// Removes all versions that were superseded at or before `revision`.
     record Compact(long revision) implements Command {}
 
-    /// @param id chosen before proposing, never 0
-    /// @param ttl in whole milliseconds
+    /// Creates a lease.
+    ///
+    /// @param id the id of the lease, which is chosen before the command is proposed and is never 0
+    /// @param ttl the time to live, in whole milliseconds
     record GrantLease(long id, Duration ttl) implements Command {
         public static GrantLease ofSeconds(long id, long ttlSeconds) {
             return new GrantLease(id, Duration.ofSeconds(ttlSeconds));
@@ -117,21 +125,23 @@ public sealed interface Command
 
     record RevokeLease(long id) implements Command {}
 
-    /// The leader of `leaderTerm` found these leases expired when it had applied `asOfIndex`. Each
-    /// is revoked in its own revision, unless a higher term has been applied since or the lease was
-    /// granted again after that index.
+    /// Revokes leases that the leader of `leaderTerm` found expired after it had applied
+    /// `asOfIndex`. Each lease is revoked in its own revision.
+    ///
+    /// The command is ignored if it is applied in a later term. A lease is skipped if its id was
+    /// granted again after `asOfIndex`.
     record ExpireLeases(long leaderTerm, long asOfIndex, List<Long> ids) implements Command {
         public ExpireLeases {
             ids = List.copyOf(ids);
         }
 
-        /// Without a check for leases that were granted again.
+        /// Creates a command that also revokes leases whose ids were granted again meanwhile.
         public ExpireLeases(long leaderTerm, List<Long> ids) {
             this(leaderTerm, Long.MAX_VALUE, ids);
         }
     }
 
-    /// Changes nothing: members compare their state hashes at this entry.
+    /// Marks a log entry at which the members compare their state hashes. It changes nothing.
     record CheckState() implements Command {}
 
     /// Raises the feature level of the cluster.
@@ -145,23 +155,24 @@ public sealed interface Command
 
     /// A request to a state machine module: see [io.althing.store.module.StateMachineModule].
     ///
-    /// @param module its number
-    /// @param names the names that the request affects; by default the caller must be allowed to
-    ///     write the keys of these names
-    /// @param takesSpace whether it is refused while an alarm refuses new data
-    /// @param request opaque to the store; refers to the names by their position
+    /// @param module the number of the module
+    /// @param names the names that the request affects. By default, the caller needs write
+    ///     permission for the keys with these names
+    /// @param takesSpace whether the request is refused while a quota or disk alarm is raised
+    /// @param request the encoded request, which the store does not interpret. It refers to `names`
+    ///     by position
     record ModuleRequest(int module, List<Bytes> names, boolean takesSpace, Bytes request) implements Command {
         public ModuleRequest {
             names = List.copyOf(names);
         }
     }
 
-    /// Several commands that take effect together, in one revision, or not at all: if one is
-    /// refused, nothing changes. Each sees the effects of those before it. A transaction whose
-    /// conditions do not hold counts as refused.
+    /// Several commands that take effect together in one revision. If one of them is refused,
+    /// nothing changes. Each command sees the effects of the commands before it. A transaction
+    /// whose conditions do not hold counts as refused.
     ///
-    /// @param commands puts, deletions, transactions, and at most one request to each module: a
-    ///     module may use the revision as a unique number
+    /// @param commands puts, deletions, transactions, and requests to modules. There is at most one
+    ///     request for each module, because a module may use the revision as a unique number
     record Batch(List<Command> commands) implements Command {
         public Batch {
             commands = List.copyOf(commands);
@@ -178,28 +189,34 @@ public sealed interface Command
         }
     }
 
-    /// Changes nothing in the store: when the leader of the entry's term has applied it, it
-    /// transfers leadership if it can. So a client can send it to any member.
+    /// Asks the leader to transfer leadership. The store does not change: the leader of the entry's
+    /// term starts the transfer when it applies the entry. Because the request goes through the
+    /// log, a client can send it to any member.
     ///
-    /// @param target a voter
+    /// @param target the id of the voter that is to lead
     record MoveLeader(long target) implements Command {}
 
-    /// Changes nothing in the store: when the leader of the entry's term has applied it, the
-    /// cluster's time takes the jump that is held back.
+    /// Confirms a jump of the clocks that the leader has been holding back, so that the cluster's
+    /// time jumps too. The store does not change: the leader of the entry's term acts when it
+    /// applies the entry.
     ///
-    /// @param jumpMillisMax a larger jump is not the one that the operator has seen, and stays held
+    /// @param jumpMillisMax the largest jump that the operator confirms. A larger jump is still
+    ///     held back
     record AcceptClockJump(long jumpMillisMax) implements Command {}
 
-    /// Changes nothing: only the [Audited] around it has an effect.
+    /// Adds a record to the audit log, and changes nothing else. The record is written by the
+    /// [Audited] wrapper around this command.
     record RecordAudit(AuditAction action) implements Command {}
 
-    /// A command with its user, applied only if that user is allowed it at this point of the log. A
-    /// command without it is anonymous, or proposed by a member: expiries, published records,
-    /// alarms and compactions.
+    /// Wraps a command with its user. The command is applied only if the user has permission for it
+    /// at this position of the log.
+    ///
+    /// A command without this wrapper comes from an anonymous client or from a member itself.
+    /// Members propose lease expiries, their own records, alarms and compactions.
     ///
     /// @param user empty for an anonymous caller
-    /// @param otherUsers further logins of the same client, only for a [ModuleRequest]: each
-    ///     permission that it needs may come from any of the users
+    /// @param otherUsers further users as whom the same client has logged in; allowed only for a
+    ///     [ModuleRequest]. Each permission that the request needs may come from any of the users
     record Authenticated(String user, List<String> otherUsers, Command command) implements Command {
         public Authenticated(String user, Command command) {
             this(user, List.of(), command);
@@ -221,10 +238,11 @@ public sealed interface Command
         }
     }
 
-    /// A command that is recorded in the audit log if it takes effect. Description and time come
-    /// from the member that received the request, so that members of all versions record the same.
+    /// Wraps a command that is recorded in the audit log if it takes effect. The description and
+    /// the time come from the member that received the request, so that members of all versions
+    /// write the same record.
     ///
-    /// @param command [Authenticated] or a plain one
+    /// @param command an [Authenticated] command or an unwrapped one
     record Audited(RequestOrigin origin, AuditAction action, Command command) implements Command {
         public Audited {
             if (command instanceof Audited) {

@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Commands as bytes of the log. The format is on disk: kinds are never renumbered, and an unknown
-/// kind is an error.
+/// Encodes commands as bytes for the log, and decodes them. The format is stored on disk, so kinds
+/// are never renumbered, and an unknown kind is an error.
 ///
-/// A command is its kind byte and then its fields; a changed set of fields is a new kind.
+/// An encoded command is one byte for its kind, followed by its fields. To change the fields of a
+/// command, add a new kind.
 public final class CommandCodec {
-    /// More than any protocol accepts; bounds the recursion on damaged bytes.
+    /// The maximum nesting depth of transactions. It is higher than any protocol accepts, and only
+    /// bounds the recursion when the bytes are damaged.
     static final int MAX_DEPTH = 256;
 
     private static final int PUT = 1;
@@ -89,9 +91,10 @@ public final class CommandCodec {
         }
     }
 
-    /// Reads one command that takes all the remaining bytes.
+    /// Decodes one command from all remaining bytes of the buffer.
     ///
-    /// @throws IllegalArgumentException if they are not exactly one command of this version
+    /// @throws IllegalArgumentException if the bytes are not exactly one command that this version
+    ///     knows
     public static Command decode(ByteBuffer in) {
         ByteReader reader;
         if (in.hasArray()) {
@@ -217,7 +220,8 @@ public final class CommandCodec {
         return new Command.ModuleRequest(module, names, Flags.has(flags, 0), in.readBytes());
     }
 
-    /// Checks each kind before it is read, so that batches cannot be nested.
+    /// Decodes a batch. A nested batch is rejected before it is decoded, so the recursion is
+    /// bounded.
     private static Command.Batch readBatch(ByteReader in) {
         int count = in.readCount();
         var commands = new ArrayList<Command>(count);
@@ -233,7 +237,7 @@ public final class CommandCodec {
 
     private static void writeGrant(ByteWriter out, Command.GrantLease grant) {
         if (grant.ttl().isNegative()) {
-            // No member could read the entry.
+            // Reject it here, because no member could decode the log entry.
             throw new IllegalArgumentException("a lease cannot have a negative TTL");
         }
         out.writeByte(GRANT_LEASE)

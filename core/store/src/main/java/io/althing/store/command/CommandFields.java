@@ -10,7 +10,8 @@ import io.althing.store.data.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Fields that several commands have, or both the log and the meta column.
+/// Encodes and decodes fields that several commands share, or that occur both in the log and in the
+/// engine's meta column.
 public final class CommandFields {
     private CommandFields() {}
 

@@ -13,21 +13,30 @@ public sealed interface CommandResult {
 
     record Put(long revision, @Nullable KeyValue previous) implements CommandResult {}
 
+    /// The result of deleting a range.
+    ///
+    /// @param count the number of deleted keys
     /// @param previous the deleted pairs in key order, if they were requested
     record Deleted(long revision, long count, List<KeyValue> previous) implements CommandResult {}
 
-    /// @param count keys in the range at that revision, regardless of limit and filters
-    /// @param hasMore whether the limit left pairs out
+    /// The result of reading a range.
+    ///
+    /// @param count the number of keys in the range at that revision, regardless of the limit and
+    ///     the filters
+    /// @param hasMore whether the limit has left pairs out
     record Range(long revision, List<KeyValue> pairs, long count, boolean hasMore) implements CommandResult {}
 
-    /// @param commandResults one per executed operation, in order
+    /// The result of a transaction.
+    ///
+    /// @param isSucceeded whether all conditions held
+    /// @param commandResults one result for each executed operation, in order
     record Transaction(long revision, boolean isSucceeded, List<CommandResult> commandResults)
             implements CommandResult {}
 
     record Compacted(long revision) implements CommandResult {}
 
     record LeaseGranted(long revision, long id, Duration ttl) implements CommandResult {
-        /// Rounded up, as clients of etcd's API see it.
+        /// Returns the time to live in seconds, rounded up, as etcd's API reports it.
         public long ttlSeconds() {
             return Math.ceilDiv(ttl.toMillis(), 1_000L);
         }
@@ -35,18 +44,25 @@ public sealed interface CommandResult {
 
     record LeaseRevoked(long revision) implements CommandResult {}
 
-    /// @param memberAlarms those that the command raised or cleared
+    /// The result of raising or clearing an alarm.
+    ///
+    /// @param memberAlarms the alarms that the command raised or cleared
     record Alarms(long revision, List<MemberAlarm> memberAlarms) implements CommandResult {}
 
-    /// @param hashedRevision the revision of the hashed state
-    /// @param compactedRevision less than 0 if nothing was compacted yet
+    /// The checksum of the store's history up to a revision.
+    ///
+    /// @param hashedRevision the last revision that the checksum covers
+    /// @param compactedRevision the revision of the last compaction; negative if there was none
     record Hashed(long revision, long hashedRevision, long compactedRevision, int hash) implements CommandResult {}
 
     /// The response of a state machine module, which may be a refusal.
     record ModuleResult(long revision, ModuleResponse response) implements CommandResult {}
 
-    /// @param refused position of the command that was refused; -1 if all took effect
-    /// @param commandResults one for each command, in order; if one was refused, its result alone
+    /// The result of a batch.
+    ///
+    /// @param refused the position of the command that was refused; -1 if all commands took effect
+    /// @param commandResults one result for each command, in order; if a command was refused, only
+    ///     the result of that command
     record Batch(long revision, int refused, List<CommandResult> commandResults) implements CommandResult {
         public static final int NONE_REFUSED = -1;
 
@@ -55,10 +71,11 @@ public sealed interface CommandResult {
         }
     }
 
-    /// Applied, without further data.
+    /// The command was applied, and has no data to return.
     record Done(long revision) implements CommandResult {}
 
-    /// Refused: nothing has changed.
+    /// The command or read has failed. Nothing has changed, unless the failure is
+    /// `APPLIED_WITHOUT_RESPONSE`.
     record Failed(long revision, Failure failure) implements CommandResult {}
 
     /// Why a command or read was refused.
@@ -88,14 +105,16 @@ public sealed interface CommandResult {
         MEMBER_NOT_FOUND,
         MEMBER_ID_EXISTS,
         PEER_URLS_EXIST,
-        /// Another member is replacing it already.
+        /// The member is already being replaced by another member.
         MEMBER_BEING_REPLACED,
         TOO_MANY_LEARNERS,
         /// The result would be larger than one response may be.
         RESPONSE_TOO_LARGE,
-        /// The responses in progress use all memory that is reserved for them.
+        /// Other responses that are in progress have used up the memory that is reserved for
+        /// responses.
         RESPONSE_MEMORY_EXHAUSTED,
-        /// A defect has caused an exception at apply, and the changes were taken back.
+        /// A bug has caused an exception while the command was applied, and its changes were rolled
+        /// back.
         INTERNAL_ERROR,
         /// The client has cancelled the request.
         CANCELLED,
@@ -105,12 +124,13 @@ public sealed interface CommandResult {
         READ_LIMIT,
         /// The request writes more than its budget allows.
         WRITE_LIMIT,
-        /// No more can be attached to a lease.
+        /// The lease has reached its limit of attached keys or bytes.
         LEASE_FULL,
-        /// Other large requests have used the budget of the log entry. The request can be repeated.
+        /// Other large requests in the same log entry have used up the entry's work budget. The
+        /// client can retry.
         ENTRY_FULL,
-        /// Applied, but the result would be too large: the only failure after which something has
-        /// changed.
+        /// The command was applied, but its result is too large to return. This is the only failure
+        /// after which the state has changed.
         APPLIED_WITHOUT_RESPONSE;
 
         public static Failure of(WorkBudget.Excess excess) {
@@ -123,7 +143,8 @@ public sealed interface CommandResult {
             };
         }
 
-        /// Returns the limit and the next step if this is a refusal for a budget; else an empty text.
+        /// Returns an error message for a failure that is caused by a work budget. The message
+        /// names the limit and the next step. Returns an empty string for all other failures.
         public String budgetText() {
             String next = ", and has changed nothing: divide it into smaller requests, such as ranges with fewer keys";
             return switch (this) {

@@ -3,10 +3,10 @@ package io.althing.store.command;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.data.Limit;
 
-/// Bounds the size of the results of one log entry. Every member builds these results, so one that
-/// is too large would fail all members, and again after a restart.
+/// Limits the total size of the results of one log entry. Every member builds these results, so a
+/// huge result would exhaust the heap of all members, and again after each restart.
 ///
-/// A command whose result does not fit is applied like any other: the state must not depend on the
+/// A command whose result does not fit is still applied, because the state must not depend on the
 /// size of results.
 public final class EntryResultBudget implements MemoryBudget {
     @Limit(
@@ -15,7 +15,7 @@ public final class EntryResultBudget implements MemoryBudget {
             beyond = "the write is applied, and the client gets an error in place of its result")
     public static final long BYTES_MAX = 32L << 20;
 
-    /// A result of this size always fits, whatever the other commands of its entry return.
+    /// A result up to this size always fits, whatever the other commands of the entry return.
     private static final long SMALL_BYTES = 16 << 10;
 
     private long left = BYTES_MAX;
@@ -28,7 +28,7 @@ public final class EntryResultBudget implements MemoryBudget {
         isExceeded = false;
     }
 
-    /// Whether the result of this command did not fit.
+    /// Returns whether the result of the current command was too large.
     public boolean isExceeded() {
         return isExceeded;
     }
@@ -39,7 +39,7 @@ public final class EntryResultBudget implements MemoryBudget {
 
     public boolean tryReserve(long bytes) {
         isExceeded |= bytes > left && leftAtBegin - left + bytes > SMALL_BYTES;
-        // The bytes of a dropped result are available to the next one.
+        // If the result is dropped, release its bytes for the next command.
         left = isExceeded ? leftAtBegin : left - bytes;
         return !isExceeded;
     }

@@ -3,12 +3,14 @@ package io.althing.store.command;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 
-/// A condition on every key of a range: stored value `relation` given value.
+/// A condition of a transaction. It holds if, for every key in the range, the key's `target` field
+/// has the `relation` to the given number or value.
 ///
-/// On a missing key or an empty range numbers compare as 0 and VALUE never holds.
+/// If the range contains no key, the numeric fields compare as 0, and a condition on VALUE is
+/// false.
 ///
-/// @param number what VERSION, CREATE, MOD and LEASE compare with
-/// @param value what VALUE compares with
+/// @param number the operand for the targets VERSION, CREATE, MOD and LEASE
+/// @param value the operand for the target VALUE
 public record KeyCondition(KeyRange range, Target target, Relation relation, long number, Bytes value) {
     public enum Target {
         VERSION,

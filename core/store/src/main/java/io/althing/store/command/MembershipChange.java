@@ -2,17 +2,19 @@ package io.althing.store.command;
 
 import java.util.List;
 
-/// Changes of the intended members. While authentication is on only root is allowed to make them,
-/// except for [Publish].
+/// A command that changes which members the cluster is meant to have. While authentication is on,
+/// only root may send these commands, except for [Publish].
 public sealed interface MembershipChange extends Command {
-    /// The member concerned.
+    /// Returns the id of the member that the command affects.
     long id();
 
-    /// A member publishes its name, its client URLs and the id of its data directory.
+    /// Stores the data that a member reports about itself: its name, its client URLs and the id of
+    /// its data directory.
     ///
-    /// @param peerUrls used only if none are known
-    /// @param featureLevel that its program supports; see [io.althing.store.cluster.FeatureLevel]
-    /// @param modules numbers of its state machine modules, sorted
+    /// @param peerUrls used only if the store has no record of this member yet
+    /// @param featureLevel the highest [io.althing.store.cluster.FeatureLevel] that the member's
+    ///     program supports
+    /// @param modules the sorted numbers of the member's state machine modules
     record Publish(
             long id,
             String name,
@@ -22,7 +24,7 @@ public sealed interface MembershipChange extends Command {
             int featureLevel,
             List<Integer> modules)
             implements MembershipChange {
-        /// Without modules.
+        /// Creates the command with an empty list of modules.
         public Publish(
                 long id,
                 String name,
@@ -44,9 +46,13 @@ public sealed interface MembershipChange extends Command {
         }
     }
 
-    /// @param id chosen before proposing; never used by another member
-    /// @param isLearner whether it stays a learner until it is promoted
-    /// @param learnersMax refused if there are so many permanent learners already
+    /// Adds a member to the cluster.
+    ///
+    /// @param id the new member's id, which is chosen before the command is proposed and must never
+    ///     have been used
+    /// @param isLearner whether the member stays a learner until it is explicitly promoted
+    /// @param learnersMax adding a learner is refused if the cluster already has this many
+    ///     permanent learners
     record Add(long id, List<String> peerUrls, boolean isLearner, int learnersMax) implements MembershipChange {
         public Add {
             peerUrls = List.copyOf(peerUrls);
@@ -55,11 +61,12 @@ public sealed interface MembershipChange extends Command {
 
     record Remove(long id) implements MembershipChange {}
 
-    /// Another member replaces this one: it starts as a learner, and once it has caught up both
-    /// change roles in one step.
+    /// Replaces the member `id` by a new member. The new member starts as a learner. Once it has
+    /// caught up, it takes over the old member's role in one step.
     ///
-    /// @param replacement its id, chosen before proposing; never used by another member
-    /// @param peerUrls of the new member, which may be those of the old one
+    /// @param replacement the new member's id, which is chosen before the command is proposed and
+    ///     must never have been used
+    /// @param peerUrls the new member's peer URLs, which may be those of the old member
     record Replace(long id, long replacement, List<String> peerUrls) implements MembershipChange {
         public Replace {
             peerUrls = List.copyOf(peerUrls);
@@ -73,7 +80,7 @@ public sealed interface MembershipChange extends Command {
         }
     }
 
-    /// A learner becomes a voter as soon as it has caught up.
+    /// Promotes a learner: it becomes a voter as soon as it has caught up.
     record Promote(long id) implements MembershipChange {}
 
     /// Cancels a promotion that did not complete.

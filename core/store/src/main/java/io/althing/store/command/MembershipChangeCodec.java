@@ -4,7 +4,7 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Flags;
 
-/// Changes of members as bytes of the log; see [CommandCodec].
+/// Encodes and decodes membership changes for the log; see [CommandCodec].
 final class MembershipChangeCodec {
     private static final int PUBLISH = 8;
     private static final int ADD = 40;

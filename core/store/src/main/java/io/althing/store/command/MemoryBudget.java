@@ -7,22 +7,26 @@ import io.althing.store.data.KeyValue;
 /// it, so that a huge range is refused and does not exhaust the heap.
 @FunctionalInterface
 public interface MemoryBudget {
-    /// For reads that are always small.
+    /// A budget without a limit, for reads that are known to be small.
     MemoryBudget UNBOUNDED = bytes -> {};
 
-    /// The size of a pair besides its key and value, here and as a message.
+    /// The estimated overhead in bytes of one key-value pair, as an object and in the response
+    /// message.
     long PAIR_BYTES = 192;
 
-    /// @param bytes 0 to check only whether the client still waits
+    /// Reserves memory for the response.
+    ///
+    /// @param bytes the amount; 0 only checks that the client is still waiting
     /// @throws Refused if the limit is reached or the client has cancelled the request
     void reserve(long bytes);
 
-    /// For reading data whose memory is reserved already.
+    /// Returns a budget that reserves nothing more, but still detects a cancelled request. Use it
+    /// to read data whose memory is already reserved.
     default MemoryBudget alreadyReserved() {
         return bytes -> reserve(0);
     }
 
-    /// A budget of a fixed size; for one thread.
+    /// Returns a budget of a fixed size, which is not thread-safe.
     static MemoryBudget of(long bytesMax, Failure refusal) {
         long[] left = {bytesMax};
         return bytes -> {
@@ -33,12 +37,12 @@ public interface MemoryBudget {
         };
     }
 
-    /// The size of a pair without its value.
+    /// Returns how many bytes to reserve for a pair, not counting its value.
     static long sizeWithoutValue(KeyValue pair) {
         return PAIR_BYTES + pair.key().length();
     }
 
-    /// The response is abandoned.
+    /// Thrown when memory cannot be reserved. The response is then abandoned.
     final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

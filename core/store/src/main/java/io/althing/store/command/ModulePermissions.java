@@ -5,9 +5,10 @@ import io.althing.store.auth.UserPermissions;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
-/// What state machine modules require of callers, in one state of their keyspaces.
+/// Tells the [Authorizer] which permissions the state machine modules require. The answers can
+/// depend on the current content of the modules' keyspaces.
 public interface ModulePermissions {
-    /// For operations on clients' keys only.
+    /// An instance that consults no module. Use it only to check operations on the keys of clients.
     ModulePermissions NONE = new ModulePermissions() {
         @Override
         public List<RangePermission> of(Command.ModuleRequest moduleRequest) {
@@ -23,11 +24,13 @@ public interface ModulePermissions {
     /// The permissions that a request needs.
     List<RangePermission> of(Command.ModuleRequest moduleRequest);
 
-    /// Whether a user has one of these permissions, as the module with this number judges it.
+    /// Returns whether a user's permissions satisfy one needed permission, by the rules of the
+    /// given module.
     default boolean isGranted(int module, RangePermission needed, UserPermissions granted) {
         return granted.includes(needed);
     }
 
-    /// The names in all modules that a caller must be allowed to write to end a lease.
+    /// Returns the names, from all modules, for which a caller needs write permission to end the
+    /// lease.
     List<Bytes> namesOf(long lease);
 }

@@ -1,9 +1,9 @@
 package io.althing.store.command;
 
-/// Why a request to a state machine module was refused, by the module itself or before it got the
-/// request. Nothing has changed.
+/// The response to a request to a state machine module that was refused, either by the module or
+/// before the request reached it. Nothing has changed.
 ///
-/// @param text the reason and what to do
+/// @param text the reason, and what the client can do about it
 public record ModuleRejection(String text) implements ModuleResponse {
     @Override
     public boolean isRefusal() {

@@ -2,13 +2,13 @@ package io.althing.store.command;
 
 import io.althing.store.data.KeyRange;
 
-/// A read of the beginning of a range, in key order. To read the rest, a client repeats it from
-/// after the last key, at the revision of the first page.
+/// A query for the first page of a range, in key order. To read the next page, repeat the query
+/// with a range that starts after the last returned key, at the revision of the first page.
 ///
-/// @param revision 0 or less for the current one
-/// @param pairsMax at most this many pairs, at least 1
-/// @param bytesMax the page ends once its pairs take so many bytes
+/// @param revision 0 or less for the current revision
+/// @param pairsMax the maximum number of pairs in the page; at least 1
+/// @param bytesMax the page ends once its pairs have reached this size
 public record RangePageQuery(KeyRange range, long revision, boolean keysOnly, long pairsMax, long bytesMax) {
-    /// The count of a page for which the whole rest of the range would have to be scanned.
+    /// The count that a page reports if counting would need a scan of the whole rest of the range.
     public static final long NOT_COUNTED = -1;
 }

@@ -3,11 +3,11 @@ package io.althing.store.command;
 import io.althing.store.data.KeyRange;
 import io.althing.store.data.KeyValue;
 
-/// A read of a range.
+/// A query for the key-value pairs in a range. The four last components filter the pairs by their
+/// revisions. Their bounds are inclusive, and 0 means no bound.
 ///
-/// @param limit at most this many pairs after filtering and sorting; 0 or less for all
-/// @param revision 0 or less for the current one
-/// @param minModRevision and the three after it: only pairs within these bounds; 0 for no bound
+/// @param limit the maximum number of pairs after filtering and sorting; 0 or less for no limit
+/// @param revision the revision to read at; 0 or less for the current revision
 public record RangeQuery(
         KeyRange range,
         long limit,
@@ -49,12 +49,12 @@ public record RangeQuery(
         return new RangeQuery(range, limit, 0, Order.NONE, Target.KEY, true, false, 0, 0, 0, 0);
     }
 
-    /// Returns the same at another revision.
+    /// Returns a copy of this query that reads at another revision.
     public RangeQuery at(long other) {
         return with(other, countOnly);
     }
 
-    /// Returns the same, but only counts the keys.
+    /// Returns a copy of this query that only counts the keys.
     public RangeQuery counting() {
         return with(revision, true);
     }
@@ -78,7 +78,7 @@ public record RangeQuery(
         return minModRevision != 0 || maxModRevision != 0 || minCreateRevision != 0 || maxCreateRevision != 0;
     }
 
-    /// Whether the pair is within the bounds.
+    /// Returns whether the revisions of the pair pass the query's filters.
     public boolean passes(KeyValue pair) {
         return isWithin(pair.modRevision(), minModRevision, maxModRevision)
                 && isWithin(pair.createRevision(), minCreateRevision, maxCreateRevision);

@@ -3,7 +3,8 @@ package io.althing.store.data;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Reads what [ByteWriter] wrote. Anything else is an [UnreadableDataException].
+/// Decodes the bytes that [ByteWriter] has written. Malformed input causes an
+/// [UnreadableDataException].
 public final class ByteReader {
     private final byte[] array;
     private final int end;
@@ -25,7 +26,8 @@ public final class ByteReader {
         this.end = to;
     }
 
-    /// Returns the budget to which a decoder charges what it builds from these bytes.
+    /// Returns the work budget that a decoder must charge for the objects that it builds from these
+    /// bytes.
     public WorkBudget budget() {
         return budget;
     }
@@ -72,8 +74,8 @@ public final class ByteReader {
         return value;
     }
 
-    /// Reads the number of elements that take at least one byte each, so that damaged bytes cannot
-    /// cause a large allocation.
+    /// Reads the element count of a list whose elements take at least one byte each. A count above
+    /// the number of remaining bytes is rejected, so damaged input cannot cause a large allocation.
     public int readCount() {
         long count = readVarint();
         if (count < 0 || count > remaining()) {

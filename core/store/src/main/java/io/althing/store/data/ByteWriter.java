@@ -3,9 +3,11 @@ package io.althing.store.data;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Builds a byte array; numbers are little-endian base-128 varints, small ones in one byte.
+/// Builds a byte array that [ByteReader] can decode. Most numbers are written as varints
+/// (little-endian, base 128), so a small number takes one byte.
 public final class ByteWriter {
-    /// Space after a large value: the few bytes that follow it would double the buffer otherwise.
+    /// Extra capacity that is added when the buffer grows. Without it, the few bytes that follow a
+    /// large value would double the buffer again.
     private static final int SPARE_BYTES = 256;
 
     private byte[] buffer;
@@ -42,7 +44,8 @@ public final class ByteWriter {
         return this;
     }
 
-    /// Writes eight bytes, most significant first: they sort like the unsigned number.
+    /// Writes eight bytes, the most significant first, so that the bytes sort like the unsigned
+    /// number.
     public ByteWriter writeLong(long value) {
         reserve(Long.BYTES);
         for (int shift = 56; shift >= 0; shift -= 8) {
@@ -68,7 +71,8 @@ public final class ByteWriter {
         return writeVarint(bytes.length).writeRaw(bytes);
     }
 
-    /// Makes the bytes from a position on what [#writeBytes] would have written for them.
+    /// Inserts a length prefix at `position` for all bytes written since then. The result is the
+    /// same as if [#writeBytes] had written those bytes.
     public ByteWriter insertLength(int position) {
         int length = size - position;
         int end = size;

@@ -3,7 +3,8 @@ package io.althing.store.data;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Immutable bytes, ordered as unsigned.
+/// An immutable sequence of bytes. Instances are ordered lexicographically, with bytes compared as
+/// unsigned numbers.
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 

@@ -1,6 +1,6 @@
 package io.althing.store.data;
 
-/// Booleans and enum constants in a byte.
+/// Packs several booleans into one byte, and reads booleans and enum constants from single bytes.
 public final class Flags {
     private Flags() {}
 
@@ -24,7 +24,8 @@ public final class Flags {
         return (flags & 1 << bit) != 0;
     }
 
-    /// Reads an ordinal. Ordinals are on disk: constants are only ever added at the end.
+    /// Reads an enum constant by its ordinal. The ordinals are stored on disk, so add new constants
+    /// only at the end of such an enum.
     public static <T> T readEnum(T[] constants, ByteReader in) {
         int ordinal = in.readByte();
         if (ordinal >= constants.length) {

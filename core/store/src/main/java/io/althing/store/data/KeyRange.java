@@ -11,7 +11,7 @@ public record KeyRange(Bytes from, @Nullable Bytes to) {
         return new KeyRange(key, Bytes.wrap(Arrays.copyOf(key.array(), key.length() + 1)));
     }
 
-    /// Returns the range of all keys that begin with these bytes; with none, of all keys.
+    /// Returns the range of all keys that begin with the prefix. An empty prefix covers all keys.
     public static KeyRange prefix(Bytes prefix) {
         int end = prefix.length();
         while (end > 0 && prefix.array()[end - 1] == (byte) 0xFF) {

@@ -15,16 +15,16 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.FIELD)
 public @interface Limit {
-    /// What is limited, in a user's words, without an article at its beginning.
+    /// Says what is limited, in words that a user knows. Do not begin with an article.
     String of();
 
-    /// Not needed for a duration.
+    /// The unit of the constant. It is not needed if the constant is a duration.
     Unit unit() default Unit.COUNT;
 
-    /// What happens to a client that wants more.
+    /// Says what happens when a client exceeds the limit.
     String beyond() default "refused";
 
-    /// The flag that changes the limit, if the constant is its default.
+    /// The command-line flag that changes the limit, if the constant is only the default value.
     String flag() default "";
 
     /// What the number counts.

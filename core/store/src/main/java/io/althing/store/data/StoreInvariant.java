@@ -1,7 +1,7 @@
 package io.althing.store.data;
 
-/// Checks that are also active in production: a member stops rather than continue with a wrong
-/// state.
+/// Checks invariants of the store. The checks also run in production, because a member must stop
+/// rather than continue with a wrong state.
 public final class StoreInvariant {
     private StoreInvariant() {}
 

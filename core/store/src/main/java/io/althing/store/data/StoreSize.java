@@ -2,7 +2,8 @@ package io.althing.store.data;
 
 /// The size of a store.
 ///
-/// @param liveBytes keys and values of current pairs
-/// @param inUseBytes those and the store's own records; never 0
-/// @param fileBytes the engine's files, with data yet to be written to them
+/// @param keys the number of current keys of clients
+/// @param liveBytes the bytes of the current keys and values in all keyspaces
+/// @param inUseBytes `liveBytes` plus the store's own records; never 0
+/// @param fileBytes the size of the engine's files, plus data that is not yet written to them
 public record StoreSize(long keys, long liveBytes, long inUseBytes, long fileBytes) {}

@@ -6,14 +6,16 @@ import java.util.Arrays;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the work of a command or a read, and ends it with [Exceeded] at a limit. For one thread.
+/// Counts the work of one command or one read, and aborts it with [Exceeded] when it reaches a
+/// limit. This keeps one request from blocking the apply thread. Not thread-safe.
 ///
-/// Keyspaces and codecs charge their work by themselves. A state machine charges what it computes with
-/// [#step]. All members must charge the same, so a charge never depends on a cache or on what is
-/// published. A charge comes before its work.
+/// Keyspaces and codecs charge their work automatically. A state machine charges its own
+/// computation with [#step]. Always charge before doing the work. All members must charge the same
+/// amounts, so a charge must never depend on a cache or on which state is published.
 ///
-/// Each command has a small budget of its own, which no other command can use up. It takes the rest
-/// from its log entry, where one user gets at most two thirds.
+/// Each command has a small private budget, which no other command can use up. Beyond that, it
+/// draws on a budget that all commands of the log entry share. One user can take at most two thirds
+/// of the shared budget.
 public final class WorkBudget {
     @Limit(of = "steps of one request, such as 10 for each key that it deletes")
     public static final long STEPS_MAX = 10_000_000;
@@ -36,7 +38,8 @@ public final class WorkBudget {
     private static final int DELETE_STEPS = 10;
     private static final int KEY_BYTES_PER_STEP = 128;
 
-    /// A read stops no other client's writes, so it may do the work of several commands.
+    /// The budget of a read, as a multiple of a command's budget. A read may do more work because
+    /// it does not block the writes of other clients.
     private static final int COMMANDS_PER_READ = 4;
 
     private static final int STEPS = 0;
@@ -47,7 +50,7 @@ public final class WorkBudget {
     private static final long[] OWN_PER_REQUEST_BYTE = {1, 4, 2};
     private static final long[] NOTHING = {0, 0, 0};
 
-    /// Counts nothing, so all threads can share it.
+    /// A budget that counts nothing and has no limit. All threads can share it.
     public static final WorkBudget NONE = new WorkBudget();
 
     /// The limit that was reached.
@@ -56,11 +59,13 @@ public final class WorkBudget {
         READ_BYTES,
         WRITTEN_BYTES,
         LEASE,
-        /// Earlier commands of the log entry have used what this one needs.
+        /// Earlier commands of the same log entry have used up the shared budget that this command
+        /// needs.
         ENTRY
     }
 
-    /// Ends the work. The store takes back the changes of the command: do not catch it.
+    /// Thrown to abort work that has exceeded its budget. Do not catch it: the store does, and
+    /// rolls back the changes of the command.
     public static final class Exceeded extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -80,7 +85,7 @@ public final class WorkBudget {
     private final long[] own = new long[MAX.length];
     private final long[] shared = new long[MAX.length];
 
-    /// What was used in [#withoutLimit].
+    /// The amounts that were charged inside [#withoutLimit], which do not count against the limits.
     private final long[] exempt = new long[MAX.length];
 
     /// What the earlier commands of this entry have used beyond their own budgets.
@@ -98,7 +103,8 @@ public final class WorkBudget {
         return forRead(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    /// Returns the budget of one read, with lower limits.
+    /// Returns the budget of one read, limited to at most `stepsMax` steps and `bytesMax` bytes
+    /// read.
     public static WorkBudget forRead(long stepsMax, long bytesMax) {
         var budget = new WorkBudget();
         budget.begin("", 0);
@@ -123,23 +129,23 @@ public final class WorkBudget {
         charge(WRITTEN, bytes);
     }
 
-    /// Charges a key that is searched or listed.
+    /// Charges for looking up or listing one key.
     public void lookUp(int keyBytes) {
         step(LOOKUP_STEPS + keyBytes / KEY_BYTES_PER_STEP);
     }
 
-    /// Charges a value, whether or not a cache has it.
+    /// Charges for loading one value. The charge is the same whether or not the value is cached.
     public void load(int valueBytes, boolean isOnDisk) {
         step(isOnDisk ? LOAD_STEPS : 0);
         read(valueBytes);
     }
 
-    /// Charges a key that is put, without its bytes.
+    /// Charges for putting one key. The written bytes must be charged separately.
     public void put() {
         step(PUT_STEPS);
     }
 
-    /// Charges keys that are deleted.
+    /// Charges for deleting `count` keys.
     public void delete(int count) {
         step((long) DELETE_STEPS * count);
     }
@@ -155,14 +161,16 @@ public final class WorkBudget {
         used[kind] += amount;
     }
 
-    /// Returns the exception that refuses the command. It is refused even if the exception is caught.
+    /// Marks the command as over budget, and returns the exception to throw. The command is refused
+    /// even if some code catches the exception.
     public Exceeded exceeded(Excess reached) {
         excess = reached;
         return new Exceeded(reached);
     }
 
-    /// Returns whether work that can continue in a later entry should stop now: a quarter of the budget
-    /// is used. Do the first piece of the work without asking, so that it always makes progress.
+    /// Returns true once a quarter of the budget is used. Work that can continue in a later log
+    /// entry should stop then. Do the first piece of such work without calling this method, so that
+    /// the work always makes progress.
     public boolean isSpent() {
         boolean isSpent = excess != null;
         for (int i = 0; i < MAX.length; i++) {
@@ -171,13 +179,14 @@ public final class WorkBudget {
         return isSpent;
     }
 
-    /// Returns whether a limit refuses the command now.
+    /// Returns whether exceeding a limit would now refuse the command.
     public boolean isEnforced() {
         return isEnforced;
     }
 
-    /// Runs work whose size was limited when it was built up, such as the end of a session, and that must
-    /// be possible at any size. The limits apply only if the entry has used twice a command's budget.
+    /// Runs work with the limits suspended. Use it for work that must succeed and whose size was
+    /// already limited when its data was created, such as ending a session. The limits stay in
+    /// force if the log entry has already used twice the budget of one command.
     public void withoutLimit(Runnable work) {
         boolean isEntryFull = false;
         for (int i = 0; i < MAX.length; i++) {
@@ -197,17 +206,17 @@ public final class WorkBudget {
         }
     }
 
-    /// For the store: begins a log entry.
+    /// Resets the shared budget at the start of a log entry. Only the store calls this.
     public void beginEntry() {
         Arrays.fill(takenFromEntry, 0);
         takenByUsers.clear();
         entryBytes = 0;
     }
 
-    /// For the store: begins a command.
+    /// Sets up the budget at the start of a command. Only the store calls this.
     ///
-    /// @param caller the name of its user; empty if it has none
-    /// @param requestBytes the size of its requests to state machine modules
+    /// @param caller the name of the command's user; empty if it has none
+    /// @param requestBytes the size of the command's requests to state machine modules
     public void begin(String caller, long requestBytes) {
         long[] ofUser = takenByUsers.getOrDefault(caller, NOTHING);
         for (int i = 0; i < MAX.length; i++) {
@@ -222,18 +231,22 @@ public final class WorkBudget {
         excess = null;
     }
 
-    /// For the store: the command is the members' own work and is not refused. It ends when it [#isSpent].
+    /// Removes the limits for a command that the members themselves have proposed, which must not
+    /// be refused. Such a command stops by itself once [#isSpent] is true. Only the store calls
+    /// this.
     public void lift() {
         isEnforced = false;
         System.arraycopy(MAX, 0, shared, 0, MAX.length);
     }
 
-    /// For the store: returns the limit that the command has reached; null if there is none.
+    /// Returns the limit that the current command has exceeded, or null if there is none. Only the
+    /// store calls this.
     public @Nullable Excess excess() {
         return excess;
     }
 
-    /// For the store: ends a command.
+    /// Ends a command, and deducts its usage from the shared budget of the log entry. Only the
+    /// store calls this.
     public void end() {
         for (int i = 0; i < MAX.length; i++) {
             if (used[i] > own[i]) {
@@ -241,11 +254,12 @@ public final class WorkBudget {
                 takenByUsers.computeIfAbsent(user, _ -> new long[MAX.length])[i] += used[i] - own[i];
             }
         }
-        // A step can leave a few bytes behind, such as the record of a deletion.
+        // Steps count as bytes too, because a step can allocate a few bytes, such as the record of a deletion.
         entryBytes += used[STEPS] + used[READ] + used[WRITTEN];
     }
 
-    /// For the store: returns an estimate of the memory that the entry holds until it is published.
+    /// Estimates how many bytes of memory the current log entry occupies until it is published.
+    /// Only the store calls this.
     public long entryBytes() {
         return entryBytes;
     }

@@ -19,7 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/// Users and roles as rows of the meta column, one each, and one for the state of authentication.
+/// Stores users and roles in the engine's meta column. There is one row for each user, one for each
+/// role, and one that says whether authentication is enabled.
 public final class AuthRows {
     private static final byte STATE = 'P';
     private static final byte ROLE = 'Q';
@@ -103,7 +104,8 @@ public final class AuthRows {
         return withLimits(out, user.limits());
     }
 
-    /// Most users and roles have no limits, and their rows end before them.
+    /// Appends the limits to a row. Most users and roles have no limits, and then nothing is
+    /// appended.
     private static byte[] withLimits(ByteWriter out, UserLimits limits) {
         return (limits.isEmpty() ? out : limits.write(out)).toByteArray();
     }

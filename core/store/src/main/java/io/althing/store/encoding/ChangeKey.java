@@ -4,8 +4,9 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.UnreadableDataException;
 import java.util.Arrays;
 
-/// Keys of the changes column: revision, keyspace, user key. So new rows go to the end, and a
-/// version is found by its key and revision at once.
+/// Encodes the keys of the engine's changes column: the revision, then the keyspace number, then
+/// the user's key. With this order, new rows are appended at the end, and one lookup finds a
+/// version by its key and revision.
 public final class ChangeKey {
     private static final int HEAD_BYTES = Long.BYTES + 1;
 

@@ -8,18 +8,24 @@ import io.althing.store.data.UnreadableDataException;
 import io.althing.store.watch.KeyChange;
 import java.util.Arrays;
 
-/// A record of the changes column: one change of a key. First its place and references to other
-/// changes, then the state of the key, and its value last.
+/// The decoded head of a row in the engine's changes column, which describes one change of one key.
+/// A row holds first the change's position and its references to other changes, then the key's
+/// metadata, and last the value. The *head* is everything before the value.
 ///
-/// @param isDelete whether the key was deleted; then only place and previous revision are used
-/// @param subRevision position among the changes of its revision, in the order in which they were
-///     made
-/// @param previousRevision the key's version that this change superseded; 0 if there was none
-/// @param milestone the milestone before this one; 0 for none, and for versions that are no
-///     milestones
+/// A *milestone* is a version that lets a reader skip over many versions of a key when it searches
+/// for an old one.
+///
+/// @param isDelete whether the key was deleted. Then only `subRevision` and `previousRevision` are
+///     meaningful
+/// @param subRevision the position of this change among the changes of its revision, in the order
+///     in which they were made
+/// @param previousRevision the revision of the key's version that this change superseded; 0 if
+///     there was none
+/// @param milestone if this version is a milestone, the revision of the key's previous milestone;
+///     otherwise, or if there is none, 0
 /// @param account the [io.althing.store.auth.User#account] that the pair is charged to; 0 for none
-/// @param stateBytes offset of the part that does not depend on compaction
-/// @param headBytes offset of the value
+/// @param stateBytes the offset in the row of the part that does not depend on compaction
+/// @param headBytes the offset of the value in the row
 public record ChangeRecord(
         boolean isDelete,
         int subRevision,
@@ -32,7 +38,8 @@ public record ChangeRecord(
         int valueBytes,
         int stateBytes,
         int headBytes) {
-    /// No head is longer: a flag byte, an account, two varints for sizes and six for longer numbers.
+    /// The maximum size of a head: one byte for the kind, an account, two varints of type `int`,
+    /// and six varints of type `long`.
     public static final int MAX_HEAD_BYTES = 1 + Long.BYTES + 2 * 5 + 6 * 10;
 
     private static final int PUT = 0;
@@ -47,7 +54,7 @@ public record ChangeRecord(
                 .toByteArray();
     }
 
-    /// Encodes a pair, with the caller's scratch buffer.
+    /// Encodes the row for a put, using the caller's scratch buffer.
     public static byte[] put(KeyChange change, int place, long milestone, ByteWriter scratch) {
         KeyValue pair = change.pair();
         if (change.account() == 0) {
@@ -66,7 +73,7 @@ public record ChangeRecord(
                 .toByteArray();
     }
 
-    /// Reads the head; `record` may be cut off after it.
+    /// Decodes the head of a row. `record` need not include the value.
     public static ChangeRecord decodeHead(byte[] record) {
         var in = new ByteReader(record);
         int kind = in.readByte();
@@ -99,17 +106,17 @@ public record ChangeRecord(
                 in.position());
     }
 
-    /// The pair without its value.
+    /// Returns the key-value pair that this head describes, with an empty value.
     public KeyValue withoutValue(Bytes key, long modRevision) {
         return new KeyValue(key, createRevision, modRevision, version, Bytes.EMPTY, lease);
     }
 
-    /// The pair with its value, which follows this head in the whole record.
+    /// Returns the key-value pair, with the value taken from `record`, which must be the whole row.
     public KeyValue pair(Bytes key, long modRevision, byte[] record) {
         return withValue(key, modRevision, Arrays.copyOfRange(record, headBytes, record.length));
     }
 
-    /// The pair with a value that was read separately.
+    /// Returns the key-value pair, with a value that was read separately.
     public KeyValue withValue(Bytes key, long modRevision, byte[] value) {
         if (value.length != valueBytes) {
             throw new UnreadableDataException("a value of " + value.length + " bytes should have " + valueBytes

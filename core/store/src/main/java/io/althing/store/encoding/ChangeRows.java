@@ -9,12 +9,17 @@ import io.althing.store.engine.Engine;
 import io.althing.store.watch.KeyChange;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a change: one, and another if it deletes a client's key or creates it again.
+/// Writes, reads and deletes the rows that store a change of a key. Each change has one row in the
+/// changes column. A change that deletes a client's key, or deletes and recreates it, also has a
+/// row in the deletions column.
 public final class ChangeRows {
     private ChangeRows() {}
 
-    /// @param place of the change within its revision
-    /// @param milestone the one before, if the change makes a milestone
+    /// Adds the rows of one change to a batch.
+    ///
+    /// @param place the position of the change within its revision
+    /// @param milestone the revision of the key's previous milestone, if this change is a
+    ///     milestone; see [ChangeRecord]
     public static void write(
             Engine.Batch out, int keyspace, KeyChange keyChange, int place, long milestone, ByteWriter scratch) {
         var pair = keyChange.pair();
@@ -48,12 +53,13 @@ public final class ChangeRows {
         return previousRevision != 0 && (isDelete || createRevision == revision);
     }
 
-    /// Returns the key's last version before a deletion.
+    /// Decodes a row of the deletions column: returns the revision of the key's last version before
+    /// the deletion.
     public static long lastVersion(byte[] deletion) {
         return new ByteReader(deletion).readLong();
     }
 
-    /// Reads a version of a key; null if it does not exist or is a deletion.
+    /// Reads one version of a key. Returns null if that version does not exist or is a deletion.
     public static @Nullable KeyValue pair(Engine engine, int keyspace, Bytes key, long modRevision) {
         byte[] record = engine.get(Column.CHANGES, ChangeKey.of(keyspace, key.array(), modRevision));
         if (record == null) {

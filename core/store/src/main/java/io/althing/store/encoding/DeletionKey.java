@@ -6,14 +6,14 @@ import io.althing.store.data.UnreadableDataException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Keys of the deletions column: user key, revision.
+/// Encodes the keys of the engine's deletions column: the user's key, then the revision.
 ///
-/// They must sort by user key first, although user keys differ in length and may contain any byte.
-/// So a zero byte of the user key becomes `00 FF`, and `00 00` ends it: no encoded user key is a
-/// prefix of another, and they sort like the keys themselves. The revision follows as eight bytes,
-/// most significant first.
+/// The rows must sort by user key first, although user keys differ in length and may contain any
+/// byte. So each zero byte of the user key is written as `00 FF`, and `00 00` marks the end of the
+/// key. Then no encoded key is a prefix of another, and encoded keys sort like the original keys.
+/// The revision follows as eight bytes, the most significant first.
 public final class DeletionKey {
-    /// Of an empty user key: the end mark and the revision.
+    /// The size of the shortest row key, whose user key is empty: the end mark and the revision.
     private static final int BYTES_MIN = 2 + Long.BYTES;
 
     private DeletionKey() {}
@@ -26,12 +26,13 @@ public final class DeletionKey {
         return encoded;
     }
 
-    /// Returns the first possible row for this key and all later ones.
+    /// Returns the row key at which to start a scan for this user key and all greater ones.
     public static byte[] lowerBound(byte[] userKey) {
         return prefix(userKey, 0);
     }
 
-    /// Returns the end of the rows for a range of keys; null for no end.
+    /// Returns the row key at which to end a scan for a range of user keys, or null if the range
+    /// has no end.
     public static byte @Nullable [] upperBound(KeyRange range) {
         return range.to() == null ? null : prefix(range.to().array(), 0);
     }

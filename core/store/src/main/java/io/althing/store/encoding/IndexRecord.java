@@ -6,19 +6,22 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import java.util.Arrays;
 
-/// One current key in a page of the index checkpoint.
+/// The entry for one current key in the index checkpoint, which is the copy of the index on disk.
+/// Entries are stored in pages.
 ///
-/// @param pair the pair without its value
-/// @param milestone the last milestone before this version
+/// @param pair the key and its metadata, without the value
+/// @param milestone the revision of the key's last milestone before this version; see
+///     [ChangeRecord]
 /// @param account the [io.althing.store.auth.User#account] that the key is charged to; 0 for none
 public record IndexRecord(int keyspace, KeyValue pair, int valueBytes, long milestone, long account) {
     private static final int PAGE = 0;
     private static final int GONE = 1;
 
-    /// Precedes an account, in the place of the revision of creation, which is never 0.
+    /// A marker which says that an account follows. It stands where the create revision is
+    /// expected, which is never 0.
     private static final long CHARGED = 0;
 
-    /// Returns the first possible key of the pages of a checkpoint.
+    /// Returns the row key at which the pages of the checkpoint for this revision begin.
     public static byte[] pagesFrom(long revision) {
         return new ByteWriter(1 + Long.BYTES)
                 .writeByte(PAGE)
@@ -26,7 +29,9 @@ public record IndexRecord(int keyspace, KeyValue pair, int valueBytes, long mile
                 .toByteArray();
     }
 
-    /// @param number counted from 0 on
+    /// Returns the row key of one page of a checkpoint.
+    ///
+    /// @param number the number of the page, counted from 0
     public static byte[] pageKey(long revision, int number) {
         return new ByteWriter(1 + 2 * Long.BYTES)
                 .writeByte(PAGE)
@@ -35,10 +40,11 @@ public record IndexRecord(int keyspace, KeyValue pair, int valueBytes, long mile
                 .toByteArray();
     }
 
-    /// Returns the key of the record that a key was deleted since the checkpoint, for a change that
-    /// compaction deletes.
+    /// Returns the key of the row which notes that a key was deleted after the checkpoint. Such a
+    /// row is written when compaction removes the original record of the deletion.
     ///
-    /// @param change its [ChangeKey], or the beginning of a range of them
+    /// @param change the [ChangeKey] of the deletion, or a prefix of such keys to get the bound of
+    ///     a scan
     public static byte[] deletedKey(byte[] change) {
         return new ByteWriter(1 + change.length)
                 .writeByte(GONE)
@@ -46,7 +52,7 @@ public record IndexRecord(int keyspace, KeyValue pair, int valueBytes, long mile
                 .toByteArray();
     }
 
-    /// Returns the [ChangeKey] in such a record.
+    /// Extracts the [ChangeKey] from a row key that [#deletedKey] has built.
     public static byte[] deletedChange(byte[] encoded) {
         return Arrays.copyOfRange(encoded, 1, encoded.length);
     }

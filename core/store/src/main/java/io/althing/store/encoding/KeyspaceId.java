@@ -1,12 +1,13 @@
 package io.althing.store.encoding;
 
-/// Numbers of keyspaces, as they are on disk. All keyspaces share one sequence of revisions.
+/// Defines the numbers that identify keyspaces on disk. All keyspaces share one sequence of
+/// revisions.
 public final class KeyspaceId {
-    /// The keys that clients put, read and delete: etcd's keyspace. A state machine module has the
-    /// keyspace of its own number, from 1 on.
+    /// The keyspace that clients read and write directly, as in etcd. Each state machine module
+    /// uses its module number, from 1 on, as the number of its keyspace.
     public static final int CLIENTS = 0;
 
-    /// A number is one byte on disk.
+    /// The highest keyspace number, because the number is stored in one byte.
     public static final int MAX = 255;
 
     private KeyspaceId() {}

@@ -13,7 +13,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Members as rows of the meta column, one each, and one for each id that was removed.
+/// Stores the membership in the engine's meta column. There is one row for each member, one for
+/// each removed id, and one for the feature level.
 public final class MembershipRows {
     private static final byte MEMBER = 'M';
     private static final byte REMOVED = 'N';
@@ -44,7 +45,8 @@ public final class MembershipRows {
         }
     }
 
-    /// Reads only the row of the level, whose format is the same at every level.
+    /// Reads only the row that holds the feature level. The format of that row is the same at every
+    /// level.
     public static int loadFeatureLevel(Engine engine) {
         byte[] row = engine.get(Column.META, new byte[] {FEATURE_LEVEL});
         return row == null ? FeatureLevel.FIRST : new ByteReader(row).readByte();

@@ -5,7 +5,8 @@ import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.data.Flags;
 
-/// Rows of the meta column. Each key begins with a byte for its kind.
+/// Encodes rows of the engine's meta column. The first byte of each row key says which kind of row
+/// it is.
 public final class MetaRows {
     /// Version of all encodings in this package, and of the keys and values of state machine modules.
     public static final int FORMAT = 3;
@@ -20,9 +21,10 @@ public final class MetaRows {
 
     private MetaRows() {}
 
-    /// The last applied position. One row, so that its parts always match.
+    /// The position of the last applied log entry, with the revisions and the hash at that
+    /// position. These values are stored in one row, so that they always match each other.
     ///
-    /// @param timeMillis of the last entry with commands; 0 if there was none
+    /// @param timeMillis the time of the last entry with commands; 0 if there was none
     public record State(long term, long index, long revision, long compactedRevision, long stateHash, long timeMillis) {
         public static final long BYTES = 1 + 6 * Long.BYTES;
 
@@ -52,9 +54,11 @@ public final class MetaRows {
         }
     }
 
-    /// @param grantIndex log index of the entry that granted it
-    /// @param isOfModule whether a state machine module granted it for itself
-    /// @param owner empty for none
+    /// The stored form of a lease.
+    ///
+    /// @param grantIndex the log index of the entry that granted the lease
+    /// @param isOfModule whether a state machine module granted the lease for its own use
+    /// @param owner the user who granted the lease; empty if there is none
     public record LeaseRow(long id, long ttlMillis, long grantIndex, boolean isOfModule, String owner) {
         public byte[] encode(ByteWriter scratch) {
             scratch.clear().writeVarint(ttlMillis).writeVarint(grantIndex).writeByte(Flags.of(isOfModule));
@@ -108,7 +112,9 @@ public final class MetaRows {
                 .toByteArray();
     }
 
-    /// @param place counted from 1 on
+    /// Returns the row key of a record in the audit log.
+    ///
+    /// @param place the sequence number of the record, counted from 1
     public static byte[] auditKey(long place) {
         return new ByteWriter(9).writeByte(AUDIT).writeLong(place).toByteArray();
     }

@@ -6,12 +6,13 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/// A rolling 64-bit hash over all changes of the state: after any difference two members have
-/// different hashes, with high probability. Not a protection against forgery.
+/// A rolling 64-bit hash over all changes of the state. Once two members have applied anything
+/// differently, their hashes differ from then on, with high probability. It is not a cryptographic
+/// hash, and does not protect against forgery.
 public final class RollingHash {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    // Odd numbers with well mixed bits. Members compare the hashes, so they must not change.
+    // Two odd multipliers with well-mixed bits. They must never change, because members compare their hashes.
     private static final long FIRST = 0x9E6C63D0676A9A99L;
     private static final long SECOND = 0xD6E8FEB86659FD93L;
 
@@ -45,7 +46,7 @@ public final class RollingHash {
         add(tail);
     }
 
-    /// Marks the beginning of what a revision changed in one keyspace.
+    /// Adds a marker that precedes the changes which one revision made in one keyspace.
     public void addRevision(int keyspace, long revision) {
         add(revision);
         add(keyspace);

@@ -2,7 +2,8 @@ package io.althing.store.encoding;
 
 import org.jspecify.annotations.Nullable;
 
-/// Takes a row of the meta column that is to be written, or removed if it is null.
+/// A callback that writes one row to the engine's meta column, or deletes the row if its value is
+/// null.
 public interface RowWriter {
     void write(byte[] key, byte @Nullable [] row);
 }

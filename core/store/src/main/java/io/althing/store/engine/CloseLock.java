@@ -2,7 +2,8 @@ package io.althing.store.engine;
 
 import java.util.concurrent.Semaphore;
 
-/// Keeps an engine open while a thread uses it: native memory must not be freed under a reader.
+/// Keeps an engine from being closed while a thread uses it, because native memory must not be
+/// freed during a read. Each use begins with [#enter] and ends with [#leave].
 final class CloseLock {
     private static final int ALL = Integer.MAX_VALUE;
 
@@ -16,7 +17,8 @@ final class CloseLock {
         }
     }
 
-    /// For long reads: throws if another thread waits to close the engine.
+    /// Throws [EngineClosedException] if another thread is waiting to close the engine. Long reads
+    /// call this regularly, so that they do not delay the closing.
     void checkNotClosing() {
         if (isClosing) {
             throw new EngineClosedException();
@@ -27,7 +29,8 @@ final class CloseLock {
         permits.release();
     }
 
-    /// Waits for all users and refuses new ones. Returns whether this call closed the engine.
+    /// Waits until no thread uses the engine, and rejects all later uses. Returns false if the
+    /// engine was already closed.
     synchronized boolean close() {
         if (isClosed) {
             return false;

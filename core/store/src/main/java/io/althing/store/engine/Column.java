@@ -1,14 +1,14 @@
 package io.althing.store.engine;
 
-/// The ordered maps of an engine, which are changed together.
+/// The sorted maps that an engine consists of. One batch can change several of them atomically.
 public enum Column {
-    /// (revision, keyspace, key) to the change, with its value. New rows are always the last, so
-    /// the engine need not sort or merge them, except for deleted ones.
+    /// Maps (revision, keyspace, key) to the change of that key, including the value. New rows
+    /// always sort last, so the engine has to merge files only to drop deleted rows.
     CHANGES,
-    /// (key, revision) of each deletion to the key's last version before it: the start of a search
-    /// for past versions of a key that is not in the index.
+    /// Maps (key, revision of a deletion) to the revision of the key's last version before the
+    /// deletion. A read at a past revision starts here for keys that are no longer in the index.
     DELETIONS,
-    /// The index checkpoint, which a start reads instead of all changes.
+    /// Holds a copy of the in-memory index, which a start reads instead of replaying all changes.
     INDEX,
     /// Everything else: applied index, revisions, leases, members, state hash.
     META

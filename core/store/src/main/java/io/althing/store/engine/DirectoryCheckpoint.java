@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// A checkpoint in its own directory; closing deletes it.
+/// A checkpoint whose files are in a directory of their own. Closing the checkpoint deletes the
+/// directory.
 record DirectoryCheckpoint(Path directory, List<Engine.CheckpointFile> files) implements Engine.Checkpoint {
     static DirectoryCheckpoint of(Path directory) throws IOException {
         var files = new ArrayList<Engine.CheckpointFile>();

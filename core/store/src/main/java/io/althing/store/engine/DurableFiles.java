@@ -10,7 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Durable moves and complete deletions.
+/// File operations for the engine's directories: renames and syncs that survive a crash, and
+/// recursive deletion.
 final class DurableFiles {
     private DurableFiles() {}
 
@@ -60,7 +61,7 @@ final class DurableFiles {
         }
     }
 
-    /// Returns the files directly in a directory, by name.
+    /// Returns the regular files in a directory, sorted by name. Does not enter subdirectories.
     static List<Path> files(Path directory) throws IOException {
         try (Stream<Path> paths = Files.list(directory)) {
             return paths.filter(Files::isRegularFile).sorted().toList();

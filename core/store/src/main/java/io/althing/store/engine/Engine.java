@@ -3,22 +3,23 @@ package io.althing.store.engine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Ordered maps of byte arrays, one for each column. Writes come from one thread, reads from any.
+/// The key-value storage under the store: one sorted map of byte arrays for each [Column]. One
+/// thread writes, and any thread may read.
 ///
-/// Crash contract: a batch is written completely or not at all; after a crash the engine holds
-/// every batch up to some point that is not before the last completed [#flush]. An engine that
-/// cannot guarantee this throws [EngineFailure], and the process must stop.
+/// A batch is written completely or not at all. After a crash, the engine holds all batches up to
+/// some point, and at least all batches before the last completed [#flush]. If an engine can no
+/// longer guarantee this, it throws [EngineFailure], and the process must stop.
 public interface Engine extends AutoCloseable {
     byte @Nullable [] get(Column column, byte[] key);
 
-    /// Returns the values of these keys, in their order, null for missing ones. Cheaper than single
-    /// reads, most of all for keys that are close to each other.
+    /// Returns the values of these keys in the same order, with null for each missing key. This is
+    /// cheaper than separate reads, especially if the keys are close to each other.
     ///
-    /// @param keys at least one
+    /// @param keys must not be empty
     List<byte @Nullable []> getAll(Column column, List<byte[]> keys);
 
-    /// Iterates over the keys from `from` to before `to` (to the end if null), as they are at the
-    /// time of the call.
+    /// Opens a cursor over the keys from `from` (inclusive) to `to` (exclusive), or to the end if
+    /// `to` is null. The cursor sees the content at the time of this call.
     Cursor scan(Column column, byte[] from, byte @Nullable [] to);
 
     void write(Batch batch);
@@ -27,23 +28,24 @@ public interface Engine extends AutoCloseable {
     /// the writer's.
     void flush();
 
-    /// A consistent copy of everything written so far, readable as files while the engine goes
-    /// on.
+    /// Creates a consistent copy of everything written so far. The copy can be read as files while
+    /// writes continue.
     Checkpoint checkpoint();
 
-    /// The size of the engine's files and of data in memory that is not written yet. Cheap.
+    /// Returns the size of the engine's files plus the data that is still only in memory. The call
+    /// is cheap.
     long sizeBytes();
 
-    /// Frees the space of deleted data now, which the engine otherwise does in the background.
-    /// Takes long.
+    /// Frees the space of deleted data now, instead of later in the background. This can take a
+    /// long time.
     void defragment();
 
     @Override
     void close();
 
-    /// An iterator in ascending unsigned order of keys, before the first one at the beginning. When
-    /// the engine is about to close, it throws [EngineClosedException]; the engine waits until the
-    /// cursor is closed.
+    /// An iterator over rows in ascending unsigned key order. It starts before the first row, so
+    /// call [#next] first. If the engine is being closed, the cursor throws
+    /// [EngineClosedException], and the engine waits until the cursor is closed.
     interface Cursor extends AutoCloseable {
         boolean next();
 
@@ -55,7 +57,8 @@ public interface Engine extends AutoCloseable {
         /// needed.
         byte[] valueHead(int maxBytes);
 
-        /// Returns the value without its first `offset` bytes, which it must have.
+        /// Returns the value without its first `offset` bytes. The value must be at least that
+        /// long.
         byte[] valueFrom(int offset);
 
         @Override
@@ -68,13 +71,13 @@ public interface Engine extends AutoCloseable {
 
         void delete(Column column, byte[] key);
 
-        /// Deletes from `from` to before `to`.
+        /// Deletes the keys from `from` (inclusive) to `to` (exclusive).
         void deleteRange(Column column, byte[] from, byte[] to);
     }
 
     Batch newBatch();
 
-    /// Immutable files that together are one engine's content.
+    /// A set of immutable files that together hold the complete content of an engine at one moment.
     interface Checkpoint extends AutoCloseable {
         List<CheckpointFile> files();
 

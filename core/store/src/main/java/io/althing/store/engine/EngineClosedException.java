@@ -1,7 +1,7 @@
 package io.althing.store.engine;
 
-/// The engine was closed, by a shutdown or because a snapshot replaces it: use the current store
-/// then.
+/// Thrown if an engine is used after it was closed. Either the member is shutting down, or a
+/// snapshot is replacing the store; in that case, retry with the member's current store.
 public final class EngineClosedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

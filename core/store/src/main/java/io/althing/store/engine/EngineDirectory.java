@@ -3,24 +3,25 @@ package io.althing.store.engine;
 /// Where the engine of one member is stored, and where a received snapshot is assembled before it
 /// replaces the engine.
 public interface EngineDirectory {
-    /// Opens the current engine, or creates an empty one the first time. Deletes what an unfinished
-    /// [Staging] left.
+    /// Opens the current engine, or creates an empty one if there is none. Also deletes the remains
+    /// of an unfinished [Staging].
     Engine open();
 
-    /// Begins to receive a copy. One at a time; the current engine does not change before
-    /// [Staging#promote].
+    /// Starts to receive a copy of another engine. Only one copy can be received at a time. The
+    /// current engine does not change before [Staging#promote].
     Staging stage();
 
-    /// A copy under construction.
+    /// A copy of an engine whose files are still being received.
     interface Staging extends AutoCloseable {
-        /// Writes a part of a file; parts of one file arrive in order.
+        /// Writes a part of a file. The parts of each file must be written in order.
         void write(String file, long offset, byte[] bytes);
 
-        /// Opens the finished copy for a check before it is promoted. The caller closes it first.
+        /// Opens the complete copy, so that it can be checked. The caller must close the returned
+        /// engine before it calls [#promote].
         Engine open();
 
-        /// Replaces the engine by the copy, durably and atomically; the old engine must be closed.
-        /// [EngineDirectory#open] then opens the copy.
+        /// Replaces the current engine by the copy, atomically and durably. The old engine must be
+        /// closed first. Afterwards, [EngineDirectory#open] opens the copy.
         void promote();
 
         /// Deletes a copy that was not promoted.

@@ -11,7 +11,7 @@ public final class EngineFailure extends Error {
         super(message + ": " + cause.getMessage(), cause);
     }
 
-    /// Whether its files are damaged, so that a restart does not help.
+    /// Returns whether the engine's files are damaged or missing, so that a restart would not help.
     public boolean isDamage() {
         Status status = getCause() instanceof RocksDBException e ? e.getStatus() : null;
         return status != null && (status.getCode() == Status.Code.Corruption || isFileMissing(status));

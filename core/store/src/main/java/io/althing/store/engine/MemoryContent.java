@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// The content of a [MemoryEngine] at one time. Immutable.
+/// The content of a [MemoryEngine] at one moment. Immutable.
 ///
-/// @param number of batches written so far
+/// @param number how many batches have been written so far
 record MemoryContent(long number, List<Tree<Row>> columns, long sizeBytes) {
     static final class Row extends TreeEntry {
         final byte[] value;

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A directory in memory, which replaces the disk in simulations and tests. Any thread.
+/// An [EngineDirectory] in memory, which stands in for the disk in simulations and tests, and can
+/// simulate a crash. Thread-safe.
 public final class MemoryDirectory implements EngineDirectory {
     static final String FILE = "memory";
 
@@ -25,7 +26,8 @@ public final class MemoryDirectory implements EngineDirectory {
         return unflushed.size();
     }
 
-    /// Closes the engine and keeps only the flushed batches and the first `batchesKept` after them.
+    /// Simulates a crash: closes the engine, and keeps only the flushed batches and the first
+    /// `batchesKept` unflushed ones.
     public synchronized void crash(int batchesKept) {
         if (inForce != null) {
             inForce.close();

@@ -14,13 +14,13 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
-/// RocksDB's native library: 17 MB that must be a file to be loaded. An installation
-/// [unpacks][#unpack] it once, beside RocksDB's jar; otherwise it is a temporary file while it is
-/// loaded.
+/// Loads RocksDB's native library, which is 17 MB and must be extracted from the jar into a file
+/// first. An installation [unpacks][#unpack] it once, next to RocksDB's jar. Otherwise each start
+/// writes it to a temporary file and deletes that file after loading.
 ///
-/// RocksDB itself unpacks it at every start, which takes a quarter of a second, and deletes the
-/// file when the process exits normally: each crash would leave another file in the temporary
-/// directory.
+/// RocksDB's own loader is avoided for two reasons. It unpacks the library at every start, which
+/// takes a quarter of a second. It also deletes the file only at a normal exit, so each crash would
+/// leave another copy in the temporary directory.
 public final class NativeLibrary {
     private NativeLibrary() {}
 
@@ -61,8 +61,9 @@ public final class NativeLibrary {
         }
     }
 
-    /// A directory with the name of the jar, so that each version has its own; in it the file name
-    /// that [RocksDB#loadLibrary(List)] expects. Empty if the jar is inside another one.
+    /// Returns the path of the unpacked library, or empty if RocksDB's jar is inside another jar.
+    /// The directory is named after the jar, so each version has its own. The file has the name
+    /// that [RocksDB#loadLibrary(List)] expects.
     private static Optional<Path> place() {
         URL location = RocksDB.class.getProtectionDomain().getCodeSource().getLocation();
         if (!location.getProtocol().equals("file")) {
@@ -85,12 +86,14 @@ public final class NativeLibrary {
             RocksDB.loadLibrary(List.of(String.valueOf(place.getParent())));
             return true;
         } catch (UnsatisfiedLinkError e) {
-            // For another platform, or in a directory where execution is not allowed.
+            // The file was built for another platform, or its directory does not allow execution.
             return false;
         }
     }
 
-    /// An archive has the library of one platform only, and systemd starts it without the launcher.
+    /// Fails with a clear message if the jar lacks the library for this platform. A release archive
+    /// contains the library of only one platform, and systemd starts the program without the
+    /// launcher script.
     private static void checkPlatform() {
         String packed = Environment.getJniLibraryFileName("rocksdb");
         if (RocksDB.class.getResource("/" + packed) == null) {

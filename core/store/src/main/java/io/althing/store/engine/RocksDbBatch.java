@@ -5,7 +5,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/// Changes collected in native memory; [RocksDbEngine#write] frees them.
+/// A batch whose changes are collected in native memory. [RocksDbEngine#write] frees that memory.
 final class RocksDbBatch implements Engine.Batch {
     private interface Change {
         void add(ColumnFamilyHandle family) throws RocksDBException;
@@ -39,7 +39,8 @@ final class RocksDbBatch implements Engine.Batch {
         add(column, family -> changes.deleteRange(family, from, to));
     }
 
-    /// RocksDB reads the memory of the column family, which it frees when the engine closes.
+    /// Adds a change while holding the close lock, because RocksDB accesses the column family,
+    /// whose memory is freed when the engine closes.
     private void add(Column column, Change change) {
         closeLock.enter();
         try {

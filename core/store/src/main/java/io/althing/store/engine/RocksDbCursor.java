@@ -9,8 +9,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/// An iterator over one column family. Reuses its buffers: a row costs a few calls into RocksDB and
-/// one array for its key.
+/// A cursor over one RocksDB column family. It reuses its buffer, so each row costs only a few
+/// native calls and one array for its key.
 final class RocksDbCursor implements Engine.Cursor {
     private final byte[] from;
     private final CloseLock closeLock;
@@ -21,13 +21,14 @@ final class RocksDbCursor implements Engine.Cursor {
     private boolean isStarted;
     private boolean isClosed;
 
-    /// Releases one use of the engine when it is closed.
+    /// Opens the cursor. The caller must have entered `closeLock`, and the cursor leaves it when it
+    /// is closed.
     RocksDbCursor(RocksDB database, ColumnFamilyHandle family, byte[] from, byte @Nullable [] to, CloseLock closeLock) {
         this.from = from;
         this.closeLock = closeLock;
         this.bound = to == null ? null : new Slice(to);
-        // A long scan must not evict frequently used blocks from the small cache. RocksDB increases
-        // its read-ahead during a scan: a large one from the beginning would slow short scans down.
+        // Do not fill the cache: a long scan would evict frequently used blocks. No read-ahead is set, because a
+        // large one would slow down short scans, and RocksDB increases it by itself during a long scan.
         this.options = new ReadOptions().setFillCache(false);
         if (bound != null) {
             options.setIterateUpperBound(bound);

@@ -10,15 +10,18 @@ import java.nio.file.StandardOpenOption;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A directory with one RocksDB engine and, for a while, the copy that is to replace it.
+/// A directory that holds one RocksDB engine and, temporarily, a received copy that will replace
+/// it. It has these subdirectories:
 ///
-/// Directories in it: `engine` is the current one; `staging` is being received; `ready` is a
-/// complete copy that is to replace it; `retired` is the old engine; `checkpoint-N` are copies
-/// being sent.
+/// - `engine`: the current engine.
+/// - `staging`: a copy that is being received.
+/// - `ready`: a complete copy that will replace the engine.
+/// - `retired`: the old engine, until it is deleted.
+/// - `checkpoint-N`: copies that are being sent.
 ///
-/// A promotion takes effect with the rename of `staging` to `ready`. If `ready` exists, opening
-/// continues the promotion: `engine` becomes `retired` unless that has happened, `ready` becomes
-/// `engine`, `retired` is deleted. Each step can be interrupted and repeated.
+/// The replacement takes effect when `staging` is renamed to `ready`. Then `engine` is renamed to
+/// `retired`, `ready` is renamed to `engine`, and `retired` is deleted. If a crash interrupts these
+/// steps, the next open completes them.
 public final class RocksDbDirectory implements EngineDirectory {
     private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
 
@@ -115,8 +118,8 @@ public final class RocksDbDirectory implements EngineDirectory {
                 DurableFiles.move(staging, ready);
                 finishPromotion();
             } catch (IOException e) {
-                // After a failed rename the next start may or may not see it: only a restart can
-                // tell.
+                // After a failed rename it is unknown which directory is current on disk. Stop, and let the restart
+                // find out.
                 throw new EngineFailure("cannot put " + staging + " in force", e);
             }
         }

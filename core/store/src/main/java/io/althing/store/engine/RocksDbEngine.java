@@ -23,11 +23,12 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
-/// An engine on RocksDB, one column family per column, without RocksDB's own log.
+/// An engine that stores its data in RocksDB, with one column family for each column. RocksDB's
+/// write-ahead log is disabled, so data is durable only after a flush.
 ///
-/// Flushed data is on disk. An error of a background flush or compaction is kept and fails the next
-/// call: RocksDB may retry by itself, but after an fsync error the page cache does not show what is
-/// on disk.
+/// If a background flush or compaction fails, the error is remembered and fails later writes and
+/// flushes. RocksDB might retry by itself, but after a failed fsync the page cache no longer shows
+/// what is on disk.
 final class RocksDbEngine implements Engine {
     /// RocksDB requires a default family; it stays empty.
     private static final int DEFAULT_FAMILIES = 1;
@@ -57,8 +58,10 @@ final class RocksDbEngine implements Engine {
         this.database = RocksDB.open(options.database, directory.toString(), descriptors, families);
     }
 
-    /// @param checkpoints directory for checkpoints: on the same file system, so that they are
-    ///     links and not copies
+    /// Opens or creates the engine in `directory`.
+    ///
+    /// @param checkpoints the directory for checkpoints. It must be on the same file system, so
+    ///     that checkpoints are hard links instead of copies
     static RocksDbEngine open(Path directory, Path checkpoints) {
         NativeLibrary.load();
         try {
@@ -68,7 +71,9 @@ final class RocksDbEngine implements Engine {
         }
     }
 
-    /// RocksDB opens a database only with the names of all its columns.
+    /// Returns advice for the error message if the database has columns that this version does not
+    /// know, and otherwise an empty string. RocksDB cannot open a database without being given all
+    /// its columns.
     private static String hint(Path directory) {
         var ours = Stream.of(Column.values()).map(Column::name).toList();
         try (var options = new Options()) {
@@ -166,8 +171,8 @@ final class RocksDbEngine implements Engine {
         var target = checkpoints.resolve("checkpoint-" + checkpointNumber.incrementAndGet());
         closeLock.enter();
         try (var maker = org.rocksdb.Checkpoint.create(database)) {
-            // Left by a process that ended while sending; opening the directory deletes it, this is
-            // for a second engine.
+            // A process that died during a transfer may have left this directory. Opening the engine directory
+            // deletes such remains, but a second engine can use the same name.
             DurableFiles.delete(target);
             maker.createCheckpoint(target.toString());
             return DirectoryCheckpoint.of(target);
@@ -206,7 +211,7 @@ final class RocksDbEngine implements Engine {
         backgroundErrors.close();
     }
 
-    /// Closes without writing data that is only in memory, like a crash.
+    /// Simulates a crash: closes the engine without writing the data that is only in memory.
     void crash() {
         try {
             database.setDBOptions(

@@ -11,11 +11,13 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 
-/// RocksDB's options. Its memory outside the heap stays near 150 MB, however large the data is.
+/// The options with which RocksDB is opened. They keep its memory outside the heap near 150 MB,
+/// however large the data is.
 final class RocksDbOptions implements AutoCloseable {
     private static final long MIB = 1 << 20;
 
-    /// Memtables of all columns together: with atomic flush they are written at the same time.
+    /// The limit for the memtables of all columns together. Atomic flush writes all of them at the
+    /// same time.
     private static final long MEMTABLES_BYTES = 64 * MIB;
 
     private static final long BLOCK_CACHE_BYTES = 32 * MIB;
@@ -45,9 +47,9 @@ final class RocksDbOptions implements AutoCloseable {
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setStatsDumpPeriodSec(0)
                 .setListeners(List.of(listener));
-        // Every read is a scan or a read of an existing key: no bloom filters. Index blocks stay in
-        // memory with their open files: they are larger than a shard of the small cache, and a read
-        // that has to load one takes 250 us instead of 7. They take about 5 MB per GB of data.
+        // There are no bloom filters, because every read is a scan or looks up a key that exists. Index blocks stay
+        // in memory with their open files, outside the cache: they are larger than a shard of the small cache, and
+        // a read that must load one takes 250 us instead of 7 us. They need about 5 MB per GB of data.
         var table = new BlockBasedTableConfig()
                 .setBlockCache(blockCache)
                 .setBlockSize(8 << 10)

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 public final class ChangeDeduplicator {
     private ChangeDeduplicator() {}
 
-    /// A key that is changed twice in one revision has one version there, the last; it supersedes
-    /// the version before the first change.
+    /// Keeps only the last change of each key, because a key has only one version in a revision.
+    /// The kept change refers to the version that the key had before its first change.
     public static List<KeyChange> lastOfEachKey(List<KeyChange> all) {
         var firstPrevious = new TreeMap<Bytes, Long>();
         var lastPosition = new TreeMap<Bytes, Integer>();

@@ -32,8 +32,8 @@ public final class ConditionEvaluator {
                 .step(keyCondition.range().isSingle() ? 1 : IndexRanges.count(source.keys(), keyCondition.range()));
         var entries = IndexRanges.entries(source.keys(), keyCondition.range());
         if (entries.isEmpty()) {
-            // Numbers of a missing key compare as zero, but it has no value to compare, not even
-            // for inequality.
+            // For a missing key, the numeric fields compare as zero. A comparison of its value always fails, even
+            // NOT_EQUAL.
             return keyCondition.target() != Target.VALUE && holds(keyCondition, MISSING);
         }
         for (KeyEntry entry : entries) {

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Reads key ranges of an index by rank.
+/// Counts and lists the keys of a range in an index. It works with ranks: the rank of a key is the
+/// number of keys that sort before it.
 public final class IndexRanges {
     private IndexRanges() {}
 

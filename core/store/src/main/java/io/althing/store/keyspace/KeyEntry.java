@@ -7,14 +7,17 @@ import io.althing.store.encoding.KeyspaceId;
 import io.althing.store.tree.TreeEntry;
 import org.jspecify.annotations.Nullable;
 
-/// A current key in the index of a keyspace: everything but its value, which is on disk.
+/// The index entry of a current key. It holds the key and its metadata, while the value stays on
+/// disk.
 public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, ResidentKeyEntry {
-    /// One version in so many is a milestone, and each milestone knows the one before: a search for
-    /// an old version of a key that is written all the time goes from one to the next.
+    /// Every 64th version of a key is a *milestone*, and each milestone points to the previous one.
+    /// A search for an old version of a frequently written key follows these pointers, and so skips
+    /// most versions.
     private static final int MILESTONE_EVERY = 64;
 
-    /// Estimates of the objects around a key, and of those that a value or a lease adds. They count for the
-    /// limits of users, so they change only with a new feature level.
+    /// The estimated bytes of heap for the objects of one key and, below, for its attachment to a
+    /// lease. They count against the limits of users, so they may change only with a new feature
+    /// level.
     private static final int ENTRY_BYTES = 96;
 
     private static final int ATTACHED_BYTES = 80;
@@ -24,7 +27,7 @@ public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, Residen
     public final long version;
     public final long lease;
 
-    /// The last milestone before this version; 0 if there is none.
+    /// The revision of the key's last milestone before this version; 0 if there is none.
     public final long milestone;
 
     public final int valueBytes;
@@ -39,7 +42,7 @@ public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, Residen
         this.milestone = milestone;
     }
 
-    /// Returns an entry without its value.
+    /// Creates an entry that does not hold the value.
     ///
     /// @param account see [#account]
     static KeyEntry of(byte[] key, KeyValue bare, int valueBytes, long milestone, long account) {
@@ -53,12 +56,13 @@ public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, Residen
         return 0;
     }
 
-    /// Returns the last milestone before a version that follows `old` at a revision.
+    /// Returns the [#milestone] for a new version that replaces `old` at the given revision.
     public static long milestoneAfter(@Nullable KeyEntry old, long revision) {
         if (old == null) {
             return 0;
         }
-        // A key that a transaction changes twice has one version, the last.
+        // A version from the same revision is no milestone: if a transaction changes a key twice, only the last
+        // version is stored.
         return isMilestone(old.version) && old.modRevision < revision ? old.modRevision : old.milestone;
     }
 
@@ -81,10 +85,10 @@ public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, Residen
         return ENTRY_BYTES + ofValue + ofLease;
     }
 
-    /// Charges this key to its account. The lease of a module's row may be a timer, which has no user that
-    /// it could be charged to, so the row pays for one.
+    /// Charges this key to its account. A module's row with a lease also pays for one lease,
+    /// because that lease may be a timer, which has no user who could be charged.
     ///
-    /// @param sign 1, or -1 to give the bytes back
+    /// @param sign 1 to charge the bytes, or -1 to release them
     final void charge(PendingAccounts accounts, int keyspace, int sign) {
         long ofTimer = lease == 0 || keyspace == KeyspaceId.CLIENTS ? 0 : PendingAccounts.LEASE_BYTES;
         accounts.charge(account(), sign * sizeBytes(), sign * (objectBytes() + ofTimer));
@@ -95,13 +99,14 @@ public sealed class KeyEntry extends TreeEntry permits KeyEntry.Charged, Residen
         return new KeyValue(Bytes.wrap(key()), createRevision, modRevision, version, Bytes.EMPTY, lease);
     }
 
-    /// Returns the pair as far as it is in memory: with its value if the keyspace is resident.
+    /// Returns the pair without reading from disk. It includes the value only if the keyspace is
+    /// resident.
     public KeyValue pairInMemory() {
         return withoutValue();
     }
 
-    /// A current key that is charged to a user. A class of its own, so that other keys need no memory for
-    /// the account.
+    /// The entry of a key that is charged to a user. It is a subclass so that all other entries
+    /// save the memory for the account field.
     private static final class Charged extends KeyEntry {
         private final long account;
 

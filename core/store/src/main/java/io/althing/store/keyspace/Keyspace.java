@@ -2,6 +2,6 @@ package io.althing.store.keyspace;
 
 import io.althing.store.watch.WatchHub;
 
-/// One keyspace of a store: where its versions are read and its watchers are. Its index is part of
-/// the published state, see [KeyspaceState].
+/// The long-lived parts of one keyspace: the reader of its versions, its watchers and its history.
+/// The index is not here, but in the published [KeyspaceState].
 public record Keyspace(int number, VersionReader versionReader, WatchHub watches, KeyspaceHistory history) {}

@@ -16,10 +16,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The history of one keyspace, for its watchers.
+/// Reads the past changes of one keyspace from the engine, for watchers that have fallen behind.
 ///
-/// @param published the last published revision
-/// @param compacted the revision of the last compaction, or -1
+/// @param published returns the last published revision
+/// @param compacted returns the revision of the last compaction, or -1 if there was none
 public record KeyspaceHistory(
         Engine engine, VersionReader versionReader, int keyspace, LongSupplier published, LongSupplier compacted)
         implements ChangeHistory {
@@ -65,11 +65,11 @@ public record KeyspaceHistory(
             }
         }
         add(found, revision, together);
-        // Checked after the scan: rows may have been deleted before the scan reached them.
+        // Check after the scan, because a compaction may have deleted rows before the scan reached them.
         return fromRevision < compactedRevision() ? null : new Window(found, next);
     }
 
-    /// Adds what a revision changed, in the order in which it happened.
+    /// Moves the collected changes of one revision to `found`, in the order in which they happened.
     private static void add(List<RevisionChanges> found, long revision, TreeMap<Integer, KeyChange> together) {
         if (!together.isEmpty()) {
             found.add(new RevisionChanges(revision, List.copyOf(together.values())));

@@ -9,12 +9,16 @@ import io.althing.store.tree.TreeEditor;
 import io.althing.store.watch.KeyChange;
 import java.util.LinkedHashMap;
 
-/// Makes changes of the versions of one keyspace that come from elsewhere.
+/// Converts the imported versions of one keyspace into the changes that the store writes, with
+/// their references to previous versions and milestones.
 public final class KeyspaceImporter {
-    /// Takes changes, revision by revision.
+    /// A callback that writes the changes, revision by revision.
     public interface ChangeWriter {
-        /// @param place of the change within its revision
-        /// @param milestone the one before, if the change makes a milestone
+        /// Writes one change.
+        ///
+        /// @param place the position of the change within its revision
+        /// @param milestone the revision of the key's previous milestone if this change is a
+        ///     milestone; otherwise 0
         void write(int keyspace, KeyChange keyChange, int place, long milestone);
     }
 
@@ -23,7 +27,7 @@ public final class KeyspaceImporter {
     private final ChangeWriter out;
     private final TreeEditor<KeyEntry> keys = new TreeEditor<>(Tree.empty());
 
-    /// What the current revision did to each key, in the order of the last changes.
+    /// The last change of each key in the current revision, in the order of these changes.
     private final LinkedHashMap<Bytes, KeyChange> keyChanges = new LinkedHashMap<>();
 
     private long revision;
@@ -34,14 +38,14 @@ public final class KeyspaceImporter {
         this.out = out;
     }
 
-    /// The revision of the last version.
+    /// Returns the revision of the version that was added last.
     public long revision() {
         return revision;
     }
 
-    /// Adds a version; its revision is not below the one before.
+    /// Adds a version. Its revision must not be lower than that of the previous version.
     ///
-    /// @param pair for a deletion the key and the revision only
+    /// @param pair the version; of a deletion, only the key and the revision are used
     /// @param account see [KeyEntry#account]
     public void version(KeyValue pair, boolean isDelete, long account) {
         long at = pair.modRevision();

@@ -11,8 +11,8 @@ import io.althing.store.tree.TreeBuilder;
 import io.althing.store.tree.TreeEditor;
 import org.jspecify.annotations.Nullable;
 
-/// Rebuilds the index of one keyspace: first the keys of the last checkpoint, then the deletions
-/// and changes since.
+/// Rebuilds the index of one keyspace when the store is opened. It first gets the keys of the last
+/// index checkpoint, and then the later deletions and changes.
 public final class KeyspaceLoader {
     private final Engine engine;
     private final int number;
@@ -20,19 +20,22 @@ public final class KeyspaceLoader {
     private final TreeBuilder<KeyEntry> checkpoint = new TreeBuilder<>();
     private @Nullable TreeEditor<KeyEntry> keys;
 
-    /// @param isResident whether to keep values of current keys in memory
+    /// Creates a loader for the keyspace with this number.
+    ///
+    /// @param isResident whether to keep the values of current keys in memory
     public KeyspaceLoader(Engine engine, int number, boolean isResident) {
         this.engine = engine;
         this.number = number;
         this.isResident = isResident;
     }
 
-    /// Adds a key of the checkpoint, in key order.
+    /// Adds a key from the checkpoint. The keys must be added in ascending order.
     public void add(IndexRecord copied) {
         var bare = copied.pair();
         if (isResident) {
             var pair = ChangeRows.pair(engine, number, bare.key(), bare.modRevision());
-            // Compaction may have deleted a version that was superseded since: a later change follows.
+            // The version is missing if it was superseded and compacted after the checkpoint. A later change then
+            // replaces this entry.
             checkpoint.add(new ResidentKeyEntry(pair == null ? bare : pair, copied.milestone(), copied.account()));
         } else {
             checkpoint.add(
@@ -49,13 +52,14 @@ public final class KeyspaceLoader {
         return open;
     }
 
-    /// Removes a key that was deleted since the checkpoint. One that was created again is among the
-    /// changes.
+    /// Removes a key that was deleted after the checkpoint. If the key was created again, a later
+    /// change adds it back.
     public void remove(byte[] key) {
         keys().remove(key);
     }
 
-    /// Applies a change since the checkpoint, in the order of revisions.
+    /// Applies a change that was made after the checkpoint. Changes must be applied in the order of
+    /// their revisions.
     public void apply(byte[] key, long revision, Engine.Cursor row) {
         byte[] record = isResident ? row.value() : row.valueHead(ChangeRecord.MAX_HEAD_BYTES);
         var change = ChangeRecord.decodeHead(record);
@@ -76,8 +80,10 @@ public final class KeyspaceLoader {
         }
     }
 
-    /// @param attachments takes the keys that are attached to leases
-    /// @param accounts takes the bytes of keys that are charged to users
+    /// Completes the index, and returns the state of the keyspace.
+    ///
+    /// @param attachments receives the keys that are attached to leases
+    /// @param accounts is charged with the bytes of all keys
     public KeyspaceState finish(TreeEditor<LeaseAttachment> attachments, PendingAccounts accounts) {
         long liveBytes = 0;
         long memoryBytes = 0;

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// That a key is attached to a lease; sorted by lease, keyspace and key.
+/// Records that a key is attached to a lease. Attachments sort by lease, keyspace and key, so the
+/// keys of one lease are adjacent.
 public final class LeaseAttachment extends TreeEntry {
     private static final int HEAD_BYTES = Long.BYTES + 1;
 

@@ -3,18 +3,18 @@ package io.althing.store.keyspace;
 import io.althing.store.data.ByteWriter;
 import io.althing.store.tree.TreeEntry;
 
-/// A lease, found by its id as eight bytes.
+/// The index entry of a lease. Its key is the lease id as eight bytes.
 public final class LeaseEntry extends TreeEntry {
     public final long id;
     public final long ttlMillis;
 
-    /// Log index of the entry that granted it.
+    /// The log index of the entry that granted the lease.
     public final long grantIndex;
 
-    /// Whether a state machine module granted it for itself.
+    /// Whether a state machine module granted the lease for its own use.
     public final boolean isOfModule;
 
-    /// The user who granted it; empty if it was granted without a user.
+    /// The user who granted the lease; empty if the request had no user.
     public final String owner;
 
     public LeaseEntry(long id, long ttlMillis, long grantIndex, boolean isOfModule, String owner) {

@@ -16,20 +16,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The index of clients' keys at past revisions that are being read: a client that reads a range
-/// page by page reads all pages at the revision of the first.
+/// Caches the index of clients' keys as it was at a few past revisions. This speeds up paginated
+/// reads, which read all pages at the revision of the first page. Thread-safe.
 ///
-/// Made from the current index by undoing the changes since, so both share all other entries. A
-/// page then costs what it returns; without it, each page scans the whole history of the range. Any
-/// thread.
+/// A past index is built from the current one by undoing the later changes, so the two share all
+/// unchanged entries. The cost of a page then depends only on what it returns. Without the cache,
+/// each page would scan the history of the whole range.
 public final class PastIndexCache {
-    /// Ranges that are read page by page at the same time.
+    /// The maximum number of cached indexes, and so of paginated reads at different revisions that
+    /// profit at the same time.
     private static final int HELD_MAX = 4;
 
-    /// To undo a change costs a read of about 5 us.
+    /// The maximum number of changes to undo for one index. Undoing a change costs one read of
+    /// about 5 us.
     private static final long TAKEN_BACK_MAX = 16_384;
 
-    /// After so many changes little is shared with the current index.
+    /// A cached index is dropped when it is this many revisions old, because it then shares little
+    /// with the current index.
     private static final long BEHIND_MAX = 32_768;
 
     private static final int ASK_EVERY = 256;
@@ -38,18 +41,21 @@ public final class PastIndexCache {
 
     private final Engine engine;
 
-    /// The latest first. Two readers of one revision may both make its index; one is kept.
+    /// The cached indexes, the newest first. Two readers may build the index of the same revision
+    /// at once; only one copy is kept.
     private volatile List<Held> held = List.of();
 
     public PastIndexCache(Engine engine) {
         this.engine = engine;
     }
 
+    /// Returns the index at a past revision, from the cache or newly built.
+    ///
     /// @param present the index at a later revision
-    /// @param presentRevision that revision
-    /// @param revision not compacted yet
-    /// @return the index at the revision, or null if scanning the history of the range is likely
-    ///     to cost less than making it
+    /// @param presentRevision the revision of `present`
+    /// @param revision the past revision, which must not be compacted
+    /// @return null if scanning the history of the range is probably cheaper than building the
+    ///     index
     @Nullable
     public Tree<KeyEntry> at(
             Tree<KeyEntry> present, long presentRevision, KeyRange range, long revision, MemoryBudget memoryBudget) {
@@ -77,7 +83,8 @@ public final class PastIndexCache {
         return made.keys;
     }
 
-    /// @return null if there are too many changes: one revision may have deleted a million keys
+    /// Builds the past index by undoing changes. Returns null if there are too many changes: a
+    /// single revision may have deleted a million keys.
     private @Nullable Tree<KeyEntry> undoChanges(
             Tree<KeyEntry> present, long presentRevision, long revision, MemoryBudget memoryBudget) {
         var keys = new TreeEditor<>(present);
@@ -112,11 +119,12 @@ public final class PastIndexCache {
             throw new VersionCompactedException();
         }
         var change = ChangeRecord.decodeHead(record);
-        // Reads at this revision need no version before it, hence no milestone.
+        // The entry needs no milestone, because reads at this revision never look for older versions.
         keys.put(new KeyEntry(key, change.withoutValue(Bytes.wrap(key), before), change.valueBytes(), 0));
     }
 
-    /// Drops indexes that are far behind: they keep entries in memory that were replaced since.
+    /// Drops the indexes that are far behind the newly published revision, because they keep
+    /// replaced entries in memory.
     public void published(long revision) {
         var now = held;
         if (!now.isEmpty() && now.stream().anyMatch(each -> revision - each.revision > BEHIND_MAX)) {

@@ -14,15 +14,18 @@ import io.althing.store.tree.Tree;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the versions of clients' keys at a past revision. Any thread.
+/// Finds the versions that clients' keys had at a past revision. Thread-safe.
 ///
-/// Each change refers to the one before it of its key. The search starts at the index for a key
-/// that has existed all the time, and at the first deletion since for any other. A key that was not
-/// changed since costs only the read of its entry.
+/// Each change points to the previous change of the same key, and the search follows these pointers
+/// backwards. For a key that has existed ever since that revision, the search starts at its index
+/// entry. For any other key, it starts at the key's first deletion after that revision. A key that
+/// has not changed needs only its index entry.
 public record PastVersionReader(Engine engine) {
-    /// Shows the pairs of a range at a revision, in key order, without values.
+    /// Passes the pairs of a range at a past revision to the visitor, in key order and without
+    /// values.
     ///
-    /// @param keys the index at a later revision whose changes are in the engine
+    /// @param keys the index at a later revision. All changes up to that revision must be in the
+    ///     engine
     void at(Tree<KeyEntry> keys, KeyRange range, long revision, RangeReader.Visitor visitor) {
         if (range.isEmpty()) {
             return;
@@ -46,7 +49,8 @@ public record PastVersionReader(Engine engine) {
         }
     }
 
-    /// Shows the keys that were deleted since and sort before a key; all if it is null.
+    /// Visits the keys that were deleted after `revision` and sort before the key `before`, or all
+    /// remaining ones if `before` is null. Returns false if the visitor has stopped.
     private boolean visitDeleted(
             DeletedKeys deletedKeys, byte @Nullable [] before, long revision, RangeReader.Visitor visitor) {
         while (deletedKeys.key != null && (before == null || Arrays.compareUnsigned(deletedKeys.key, before) < 0)) {
@@ -70,7 +74,7 @@ public record PastVersionReader(Engine engine) {
             return !deletedKeys.isAt(entry.key()) || visitDeleted(deletedKeys, revision, visitor);
         }
         if (deletedKeys.isAt(entry.key())) {
-            // The deletion is later than the index.
+            // Skip this deletion: it happened after the revision of the index.
             deletedKeys.next();
         }
         if (entry.modRevision <= revision) {
@@ -80,7 +84,8 @@ public record PastVersionReader(Engine engine) {
         return visitPrevious(entry.key(), from, revision, visitor);
     }
 
-    /// Shows the version that a key had, if it had one, starting at that version or a later one.
+    /// Follows a key's versions backwards from the revision `from`, and visits the version that was
+    /// current at `revision`, if the key existed then. Returns false if the visitor has stopped.
     private boolean visitPrevious(byte[] key, long from, long revision, RangeReader.Visitor visitor) {
         long at = from;
         var change = change(key, at);
@@ -107,7 +112,7 @@ public record PastVersionReader(Engine engine) {
         private final Engine.Cursor deletions;
         private final long revision;
 
-        /// Null at the end.
+        /// The current key, or null when the iteration has ended.
         private byte @Nullable [] key;
 
         private long lastVersion;

@@ -21,13 +21,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The pending state of a keyspace: the last published one and everything since. Belongs to the
-/// applying thread.
+/// The mutable state of one keyspace: its last published state plus all later changes. Used on the
+/// apply thread only.
 ///
-/// Changes of one command are collected in `current` and become one revision when the command ends;
-/// revisions are collected in `pending` until [#publish].
+/// `current` collects the changes of one command, which become one revision when the command ends.
+/// `pending` collects the revisions until they are published.
 public final class PendingKeyspace {
-    /// Smaller rows are not measured when they are attached to a lease: their number is limited.
+    /// Rows up to this size skip the check of a lease's byte limit, because the limit on the number
+    /// of attached keys already bounds their total size.
     private static final int SMALL_ROW_BYTES = 1 << 10;
 
     private final int number;
@@ -49,10 +50,13 @@ public final class PendingKeyspace {
     private boolean hasRepeats;
     private boolean hasDeletes;
 
-    /// The savepoint for all commands until the next change: most commands leave most keyspaces alone.
+    /// A savepoint that is reused until this keyspace next changes, or null. Reuse pays off because
+    /// most commands do not touch most keyspaces.
     private @Nullable Runnable unchanged;
 
-    /// @param revision that `start` is of
+    /// Continues from a published state.
+    ///
+    /// @param revision the revision of the state `start`
     public PendingKeyspace(
             KeyspaceState start,
             VersionReader versionReader,
@@ -90,12 +94,14 @@ public final class PendingKeyspace {
         return budget;
     }
 
-    /// The bytes of current keys and values.
+    /// Returns the total size in bytes of the current keys and values.
     public long liveBytes() {
         return liveBytes;
     }
 
-    /// @param at the revision that the command under way makes
+    /// Writes the value of a key.
+    ///
+    /// @param at the revision that the current command creates
     public void put(Bytes key, Bytes value, long lease, long at) {
         budget.put();
         unchanged = null;
@@ -120,8 +126,9 @@ public final class PendingKeyspace {
         current.add(new KeyChange(false, pair, old == null ? 0 : old.modRevision, entry.account()));
     }
 
-    /// The end of a lease is one revision and cannot be refused, so its work is limited here. It reads no
-    /// values of clients' keys.
+    /// Refuses a put that would attach too many keys or bytes to a lease. Ending a lease happens in
+    /// one revision and cannot be refused, so its work must be limited in advance. The bytes of
+    /// clients' keys are not limited, because ending a lease does not read their values.
     private void checkLeaseSize(long lease, @Nullable KeyEntry old, long rowBytes) {
         boolean isAttached = old != null && old.lease == lease;
         long addedBytes = rowBytes - (old != null && isAttached ? old.sizeBytes() : 0);
@@ -141,7 +148,9 @@ public final class PendingKeyspace {
                 .sum();
     }
 
-    /// etcd counts each put of a transaction; a module makes one version in one revision.
+    /// Returns the version number of a key after a put. As in etcd, every put of a client's key
+    /// counts, even within one transaction. The version of a module's key grows only once per
+    /// revision.
     private long versionAfter(@Nullable KeyEntry old, long at) {
         if (old == null) {
             return 1;
@@ -212,7 +221,8 @@ public final class PendingKeyspace {
         return isResident ? entry.pairInMemory() : pair(Bytes.wrap(entry.key()), entry.modRevision);
     }
 
-    /// Reads a version that exists and is no deletion. The caller charges it.
+    /// Reads a version that must exist and must not be a deletion. The caller is responsible for
+    /// charging the work budget.
     public KeyValue pair(Bytes key, long modRevision) {
         if (modRevision > publishedRevision) {
             return pendingPair(key, modRevision);
@@ -234,7 +244,8 @@ public final class PendingKeyspace {
         return pair;
     }
 
-    /// `pending` has every revision for clients' keys, but only some for a module.
+    /// Returns the changes of an unpublished revision. This needs a search, because for a module
+    /// `pending` holds only the revisions that changed its keyspace.
     private List<KeyChange> changesOf(long revision) {
         int last = (int) Math.min(pending.size(), revision - publishedRevision) - 1;
         while (last >= 0 && pending.get(last).revision() > revision) {
@@ -244,7 +255,7 @@ public final class PendingKeyspace {
         return isPending ? pending.get(last).keyChanges() : current;
     }
 
-    /// Whether the command under way has changed anything.
+    /// Returns whether the current command has changed this keyspace.
     public boolean hasChanges() {
         if (hasRepeats && number != KeyspaceId.CLIENTS) {
             // A key that a module creates and deletes in one command leaves no trace.
@@ -255,7 +266,8 @@ public final class PendingKeyspace {
         return !current.isEmpty();
     }
 
-    /// Writes what the command under way has changed as one revision, which may be empty.
+    /// Adds the changes of the current command to the engine batch as one revision. The revision
+    /// may contain no change in this keyspace.
     public void endCommand(long revision, Engine.Batch out, RollingHash hash, ByteWriter scratch) {
         if (!hasChanges()) {
             pending.add(new RevisionChanges(revision, List.of()));
@@ -289,7 +301,8 @@ public final class PendingKeyspace {
         return entry == null ? 0 : entry.milestone;
     }
 
-    /// Returns what takes back all changes of the command under way that come after this call.
+    /// Creates a savepoint. Running the returned action rolls back all changes that the current
+    /// command makes in this keyspace after this call.
     public Runnable savepoint() {
         if (!current.isEmpty()) {
             return newSavepoint();
@@ -320,7 +333,8 @@ public final class PendingKeyspace {
         };
     }
 
-    /// Revisions that are not in the engine yet, without the one under way.
+    /// Returns the completed revisions that are not yet written to the engine. The changes of the
+    /// current command are not included.
     List<RevisionChanges> pending() {
         return pending;
     }
@@ -329,12 +343,14 @@ public final class PendingKeyspace {
         return publishedRevision;
     }
 
-    /// Shows the pairs of a range as they stood at a published revision, without values.
+    /// Passes the pairs that a range had at a published revision to the visitor, without their
+    /// values.
     void publishedAt(KeyRange range, long revision, PastVersionReader pastVersionReader, RangeReader.Visitor visitor) {
         pastVersionReader.at(published.keys(), range, revision, visitor);
     }
 
-    /// Everything up to this revision is in the engine now.
+    /// Returns the immutable state of this keyspace. Call it after all changes up to `revision`
+    /// have been written to the engine.
     public KeyspaceState publish(long revision) {
         pendingPairs.clear();
         publishedRevision = revision;
@@ -345,7 +361,7 @@ public final class PendingKeyspace {
         return published;
     }
 
-    /// Hands over the revisions published last.
+    /// Returns the changes of the newly published revisions for the watchers, and forgets them.
     public List<RevisionChanges> takePending() {
         if (pending.isEmpty()) {
             return List.of();

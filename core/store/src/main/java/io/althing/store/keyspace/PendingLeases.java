@@ -14,12 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Leases and the keys attached to them, as apply works on them. Belongs to the applying thread.
+/// The mutable state of all leases and of the keys that are attached to them. Used on the apply
+/// thread only.
 ///
-/// Rows are written when the command ends, so that a command can be taken back before.
+/// Rows are written only when a command ends, so the command can be rolled back until then.
 public final class PendingLeases {
-    /// @param granted null for a lease that ended
-    /// @param isByModule whether a state machine module granted or ended it
+    /// The grant or the end of a lease.
+    ///
+    /// @param granted the new lease, or null if the lease has ended
+    /// @param isByModule whether a state machine module granted or ended the lease
     private record Change(long id, @Nullable LeaseEntry granted, boolean isByModule) {}
 
     private final TreeEditor<LeaseEntry> leases;
@@ -27,7 +30,7 @@ public final class PendingLeases {
     private final PendingAccounts accounts;
     private final WorkBudget budget;
 
-    /// Of the command under way.
+    /// The changes of the current command.
     private List<Change> current = new ArrayList<>();
 
     private List<Long> changedByModules = new ArrayList<>();
@@ -44,15 +47,16 @@ public final class PendingLeases {
         return leases.get(LeaseEntry.keyOf(id));
     }
 
-    /// Returns the least id from this positive one on that no lease has. It bisects: to try one id
-    /// after the other would be quadratic for a command that grants many leases.
+    /// Returns the lowest unused lease id that is at least `from`, which must be positive. Uses a
+    /// binary search, because trying one id after the other would take quadratic time for a command
+    /// that grants many leases.
     public long firstFreeId(long from) {
         if (get(from) == null) {
             return from;
         }
         var all = leases.current();
         int before = all.rank(LeaseEntry.keyOf(from));
-        // So many ids in a row are taken at least, and at most.
+        // The lower and the upper bound for the number of consecutive ids in use, starting at `from`.
         int least = 1;
         int most = all.size() - before;
         while (least < most) {
@@ -83,7 +87,7 @@ public final class PendingLeases {
         current.add(new Change(lease.id, lease, isByModule));
     }
 
-    /// Removes a lease; its keys are for the caller to delete.
+    /// Removes a lease. The caller must delete the keys that are attached to it.
     public void remove(long id, boolean isByModule) {
         accounts.countLease(get(id) instanceof LeaseEntry lease ? lease.owner : "", -1);
         leases.remove(LeaseEntry.keyOf(id));
@@ -103,8 +107,10 @@ public final class PendingLeases {
                 && LeaseAttachment.count(all, lease) >= WorkBudget.LEASE_KEYS_MAX;
     }
 
+    /// Moves a key from one lease to another.
+    ///
     /// @param from the lease that the key was attached to, or 0
-    /// @param to the lease that it is attached to now, or 0
+    /// @param to the lease that the key is now attached to, or 0
     void moveKey(int keyspace, Bytes key, long from, long to) {
         if (from != 0) {
             attachments.remove(LeaseAttachment.keyOf(from, keyspace, key));
@@ -118,7 +124,7 @@ public final class PendingLeases {
         return !current.isEmpty();
     }
 
-    /// Writes what the command under way has changed.
+    /// Adds the lease changes of the current command to the engine batch and to the state hash.
     public void endCommand(Engine.Batch out, RollingHash hash, ByteWriter scratch) {
         for (Change change : current) {
             var granted = change.granted;
@@ -138,7 +144,8 @@ public final class PendingLeases {
         current = new ArrayList<>(2);
     }
 
-    /// Returns what takes back all changes of the command under way that come after this call.
+    /// Creates a savepoint. Running the returned action rolls back all lease changes that the
+    /// current command makes after this call.
     public Runnable savepoint() {
         var savedLeases = leases.publish();
         var savedAttachments = attachments.publish();
@@ -159,7 +166,7 @@ public final class PendingLeases {
         return attachments.publish();
     }
 
-    /// Leases that modules granted or ended since the last call.
+    /// Returns the ids of the leases that modules have granted or ended since the last call.
     public List<Long> takeChangedByModules() {
         if (changedByModules.isEmpty()) {
             return List.of();

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Finds pairs in the changes of revisions that are not published yet. Long lists get an index: a command
-/// that reads what it has written would otherwise take quadratic time, which its budget does not count.
+/// Looks up keys in the changes of unpublished revisions. A short list of changes is searched
+/// linearly, and a long one gets an index. Without the index, a command that reads its own writes
+/// would take quadratic time, which its work budget does not count.
 final class PendingPairs {
     private static final int SEARCHED_MAX = 64;
 
@@ -24,9 +25,11 @@ final class PendingPairs {
 
     private final TreeMap<Long, Index> byRevision = new TreeMap<>();
 
-    /// Returns the pair of a key whose last change is a put; null if it was not changed.
+    /// Returns the pair that a revision has written for a key, or null if the revision did not
+    /// change the key. The key's last change in the revision must be a put.
     ///
-    /// @param keyChanges of the revision. Until [#forget], the same list may only grow
+    /// @param keyChanges the changes of the revision. Until [#forget] is called, the same list
+    ///     object may only be appended to
     @SuppressWarnings("ReferenceEquality") // A savepoint replaces the list.
     @Nullable
     KeyValue find(List<KeyChange> keyChanges, long revision, Bytes key) {

@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads within a transaction: includes the changes of the transaction itself and of earlier
-/// commands, published or not.
+/// The source for reads inside a transaction. It includes the transaction's own changes and those
+/// of earlier commands, whether or not they are published.
 ///
-/// @param present the revision that a read within the command under way is of
+/// @param present returns the revision that a read inside the current command reports
 public record PendingSource(PendingKeyspace keyspace, PastVersionReader pastVersionReader, LongSupplier present)
         implements RangeReader.Source {
     @Override
@@ -85,7 +85,8 @@ public record PendingSource(PendingKeyspace keyspace, PastVersionReader pastVers
             return goesOn;
         }
 
-        /// @param key null for all remaining ones
+        /// Visits the pending changes whose keys sort before `key`, or all remaining ones if `key`
+        /// is null.
         void showBefore(@Nullable Bytes key) {
             while (goesOn
                     && !pending.isEmpty()

@@ -11,7 +11,7 @@ import io.althing.store.tree.Tree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The keyspace of a module as of one published state.
+/// A read-only view of a module's keyspace in one published state.
 public record PublishedKeyspaceView(
         KeyspaceState state,
         VersionReader versionReader,

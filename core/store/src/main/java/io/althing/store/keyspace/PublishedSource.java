@@ -9,7 +9,8 @@ import io.althing.store.tree.Tree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads of published clients' keys, from any thread, while compaction may delete old versions.
+/// The source for reads of clients' keys in one published state. Any thread can use it. A read
+/// throws [VersionCompactedException] if a compaction has deleted a needed version meanwhile.
 public record PublishedSource(
         Tree<KeyEntry> keys,
         long revision,
@@ -18,7 +19,7 @@ public record PublishedSource(
         PastIndexCache pastIndexCache,
         WorkBudget budget)
         implements RangeReader.Source {
-    /// Returns this source as one that charges a budget.
+    /// Returns a copy of this source that charges its work to the given budget.
     public PublishedSource charging(WorkBudget other) {
         return new PublishedSource(keys, revision, versionReader, pastVersionReader, pastIndexCache, other);
     }

@@ -32,30 +32,32 @@ public final class RangeReader {
 
         WorkBudget budget();
 
-        /// The index at an older revision; null if it is cheaper to scan the range with [#at].
+        /// Returns the index at an older revision, or null if it is cheaper to scan the range with
+        /// [#at].
         @Nullable
         Tree<KeyEntry> keysAt(KeyRange range, long revision, MemoryBudget memoryBudget);
 
-        /// Shows the pairs of an older revision, in key order.
+        /// Passes the pairs that a range had at an older revision to the visitor, in key order.
         void at(KeyRange range, long revision, Visitor visitor);
 
-        /// Adds the values to pairs of this source.
+        /// Loads the values for pairs that were read from this source without them.
         List<KeyValue> withValues(List<KeyValue> bare, MemoryBudget memoryBudget);
     }
 
     /// Receives pairs without their values.
     public interface Visitor {
-        /// Returns whether to continue.
+        /// Receives one pair and the size of its value. Returns true to continue, false to stop.
         boolean visit(KeyValue bare, int valueBytes);
     }
 
-    /// Executes a query whose revision was checked.
+    /// Executes a query. The caller must have checked that its revision is neither compacted nor in
+    /// the future.
     public static CommandResult.Range read(Source source, RangeQuery query, MemoryBudget memoryBudget) {
         boolean isInKeyOrder = query.target() == Target.KEY && !query.isFiltered();
         source.budget().lookUp(query.range().from().length());
         var keys = keys(source, query.range(), query.revision(), memoryBudget);
         if (keys == null) {
-            // Keys that were created since are looked at, and not shown.
+            // The scan also visits keys that were created after that revision, although it does not return them.
             source.budget().step(IndexRanges.count(source.keys(), query.range()));
             return scanHistory(source, query, isInKeyOrder && query.order() != Order.DESCEND, memoryBudget);
         }
@@ -74,8 +76,8 @@ public final class RangeReader {
         return answer(source, query, filterCollector.pairs, count, memoryBudget);
     }
 
-    /// Reads the next page of a range whose revision was checked: in key order, as much as fits.
-    /// Counts only if that is cheap.
+    /// Reads one page of a range in key order. The caller must have checked the revision. The
+    /// result has a count of keys only if counting is cheap.
     public static CommandResult.Range page(Source source, RangePageQuery piece, MemoryBudget memoryBudget) {
         if (!piece.keysOnly() && isUnchangedKey(source, piece)) {
             return readSingle(source, source.keys(), RangeQuery.of(piece.range()), memoryBudget);
@@ -92,7 +94,9 @@ public final class RangeReader {
         return new CommandResult.Range(source.revision(), pairs, count, taken.hasMore);
     }
 
-    /// A transaction reads single keys at its snapshot. Most have not changed since, and need no history.
+    /// Returns whether the query is for a single key that has not changed since the query's
+    /// revision. Such a read needs no history, and is common when a transaction reads at its
+    /// snapshot.
     private static boolean isUnchangedKey(Source source, RangePageQuery piece) {
         return piece.range().isSingle()
                 && source.keys().get(piece.range().from().array()) instanceof KeyEntry entry
@@ -105,7 +109,10 @@ public final class RangeReader {
         return isPresent ? source.keys() : source.keysAt(range, revision, memoryBudget);
     }
 
-    /// @param isPast whether the pairs are of an older revision, which may be on the disk
+    /// Wraps a visitor so that each visited pair is charged to the work budget.
+    ///
+    /// @param isPast whether the pairs belong to an older revision, and so may have to be read from
+    ///     disk
     private static Visitor charged(Source source, boolean isPast, Visitor visitor) {
         return (bare, valueBytes) -> {
             source.budget().lookUp(bare.key().length());
@@ -122,7 +129,8 @@ public final class RangeReader {
                 && visitor.visit(cursor.entry().withoutValue(), cursor.entry().valueBytes)) {}
     }
 
-    /// Scans the whole range to count it, but keeps only the returned pairs.
+    /// Reads a range at a past revision. Scans the whole range to count its keys, but keeps only
+    /// the pairs that may be returned.
     private static CommandResult.Range scanHistory(
             Source source, RangeQuery query, boolean isInOrder, MemoryBudget memoryBudget) {
         if (query.countOnly()) {
@@ -145,7 +153,7 @@ public final class RangeReader {
         return answer(source, query, filterCollector.pairs, filterCollector.seen, memoryBudget);
     }
 
-    /// The most frequent read: finds the key once.
+    /// Reads a single key with one index lookup. This is the most frequent kind of read.
     private static CommandResult.Range readSingle(
             Source source, Tree<KeyEntry> keys, RangeQuery query, MemoryBudget memoryBudget) {
         KeyEntry entry = keys.get(query.range().from().array());
@@ -162,7 +170,7 @@ public final class RangeReader {
         return new CommandResult.Range(source.revision(), pairs, 1, false);
     }
 
-    /// In key order and without filter: reads only the returned keys.
+    /// Reads an unfiltered range in key order, and visits only the keys that it returns.
     private static CommandResult.Range readInKeyOrder(
             Source source, Tree<KeyEntry> keys, RangeQuery query, int count, MemoryBudget memoryBudget) {
         int wanted = query.limit() > 0 ? (int) Math.min(query.limit(), count) : count;

@@ -2,7 +2,8 @@ package io.althing.store.keyspace;
 
 import io.althing.store.data.KeyValue;
 
-/// A current key of a resident keyspace, with its value.
+/// The index entry of a current key in a keyspace that keeps its values in memory. It holds the
+/// value too.
 public final class ResidentKeyEntry extends KeyEntry {
     private final KeyValue pair;
     private final long account;

@@ -8,10 +8,11 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.tree.Tree;
 import java.util.List;
 
-/// Estimates the size of the result of a write, so that a too large one is refused before it is
-/// applied.
+/// Estimates the size of a write's result, so that a write with too large a result can be refused
+/// before it is applied.
 public final class ResultSizeEstimator {
-    /// Of more keys only the first are measured; the rest is assumed to be of the same size.
+    /// At most this many keys of a range are measured. The remaining keys are assumed to have the
+    /// same average size.
     private static final int KEYS_MAX = 1_000;
 
     private ResultSizeEstimator() {}
@@ -34,7 +35,8 @@ public final class ResultSizeEstimator {
         return sum;
     }
 
-    /// Filters and counts may leave only a few pairs.
+    /// Returns whether the query reads current pairs with values, in key order and without filters.
+    /// Other queries may return far less than their range holds, and are not estimated.
     private static boolean isPlain(RangeQuery query) {
         return query.target() == RangeQuery.Target.KEY
                 && !query.isFiltered()

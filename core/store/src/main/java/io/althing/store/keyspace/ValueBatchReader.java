@@ -11,21 +11,25 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the values of many pairs, in the order of their revisions, regardless of the order of the
-/// result: values that are stored close together are read by one scan.
+/// Loads the values of many pairs efficiently. It reads them in the order of their revisions, which
+/// is their order on disk, so that one scan can fetch values that are close together. The result
+/// keeps the order of the input.
 final class ValueBatchReader {
-    /// Pairs that can be sorted in one array of numbers: a revision and a position in each.
+    /// To sort pairs by revision, each is packed into a `long`: its revision in the high bits, and
+    /// its position in this many low bits.
     private static final int PLACE_BITS = 16;
 
     private static final int PAIRS_MAX = 1 << PLACE_BITS;
 
-    /// So many pairs with successive revisions are read together.
+    /// After sorting by revision, the pairs are read in groups of this size.
     private static final int TOGETHER = 256;
 
-    /// To scan a change costs a third of reading a single version.
+    /// A group is scanned if it spans at most this many revisions per pair, because scanning one
+    /// row costs about a third of a single lookup.
     private static final int REVISIONS_PER_PAIR = 3;
 
-    /// Rows that a scan reads and compares for each pair before the rest is looked up one by one.
+    /// A scan gives up after this many steps per wanted pair. The remaining pairs are then looked
+    /// up individually.
     private static final int SCAN_STEPS_PER_PAIR = 16;
 
     private final Engine engine;
@@ -42,7 +46,8 @@ final class ValueBatchReader {
         this.found = new @Nullable KeyValue[bare.size()];
     }
 
-    /// @return null if compaction has deleted one of them
+    /// Returns the pairs with their values, or null if a compaction has deleted one of the
+    /// versions.
     static @Nullable List<KeyValue> of(Engine engine, int keyspace, List<KeyValue> bare, MemoryBudget memoryBudget) {
         var pairs = new ArrayList<KeyValue>(bare.size());
         for (int from = 0; from < bare.size(); from += PAIRS_MAX) {
@@ -91,8 +96,10 @@ final class ValueBatchReader {
         return ChangeKey.of(keyspace, pair.key().array(), pair.modRevision());
     }
 
-    /// @param some sorted by revision, like the rows
-    /// @return false if it gave up, because a revision can have any number of other changes
+    /// Loads the values of a group with one scan.
+    ///
+    /// @param some the packed pairs, sorted by revision like the rows
+    /// @return false if the scan gave up because the revisions contain too many other changes
     private boolean walk(long[] some, long first, long last) {
         int next = 0;
         int stepsLeft = SCAN_STEPS_PER_PAIR * some.length;

@@ -7,13 +7,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Recently read versions with their values, so that the next read does not go to the engine.
+/// Caches recently read versions with their values, so that the next read need not go to the
+/// engine.
 ///
-/// A version never changes, so no entry can be stale: one that was overwritten is not read any more
-/// and is evicted. Any thread; if two threads store entries at once, one may be lost and is read
-/// again.
+/// A version never changes, so an entry cannot become stale. After a key is overwritten, its old
+/// version is no longer read and is eventually evicted. Thread-safe; if two threads store entries
+/// at the same time, one may be lost and is simply read again.
 final class VersionCache {
-    /// Larger values take the place of many small ones.
+    /// Larger values are not cached, because each would evict many small ones.
     private static final int VALUE_BYTES_MAX = 4 << 10;
 
     /// Heap that a version takes besides its key and value.
@@ -24,10 +25,12 @@ final class VersionCache {
 
     private static final long MODULE_BYTES_MAX = CLIENTS_BYTES_MAX / 8;
 
-    /// A version may be in one of so many adjacent places.
+    /// The number of adjacent slots in which a version can be stored (the associativity of the
+    /// cache).
     private static final int WAYS = 4;
 
-    /// With values of 256 bytes the limit of bytes is reached before all places are taken.
+    /// The cache for clients' keys has 2^18 slots. With values of 256 bytes, the byte limit is
+    /// reached before all slots are used.
     private static final int CLIENTS_PLACES_LOG2 = 18;
 
     private static final int MODULE_PLACES_LOG2 = 14;
@@ -52,7 +55,7 @@ final class VersionCache {
         return new VersionCache(MODULE_PLACES_LOG2, MODULE_BYTES_MAX);
     }
 
-    /// @return the version, or null if it is not cached
+    /// Returns the version of the key with this revision, or null if it is not cached.
     @Nullable
     KeyValue find(Bytes key, long modRevision) {
         int first = firstPlace(key, modRevision);
@@ -96,8 +99,9 @@ final class VersionCache {
                 : OVERHEAD_BYTES + version.key().length() + version.value().length();
     }
 
-    /// Revisions come one after the other, and keys of one transaction share one: spread by a
-    /// multiplicative hash, so that they do not evict each other.
+    /// Returns the first slot in which a version can be stored. Revisions are consecutive, and the
+    /// keys of one transaction share a revision, so a multiplicative hash spreads them to keep them
+    /// from evicting each other.
     private int firstPlace(Bytes key, long modRevision) {
         long version = modRevision + ((long) key.hashCode() << 20);
         return (int) ((version * 0x9E3779B97F4A7C15L) >>> Long.SIZE - placesLog2) & -WAYS;

@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads existing versions of the keys of one keyspace, with their values. Any thread.
+/// Reads versions of the keys of one keyspace, with their values, through a cache. Thread-safe.
 public final class VersionReader {
-    /// From so many on they are read together and not cached: large reads are seldom repeated.
+    /// A read of at least this many values is done as a batch and bypasses the cache, because large
+    /// reads are rarely repeated.
     private static final int MANY = 32;
 
-    /// Larger rows, such as most messages, would evict the small ones.
+    /// A row that a module writes is cached only up to this size. Larger rows, such as most
+    /// messages, would evict the small ones.
     private static final int WRITTEN_BYTES_MAX = 512;
 
     private final Engine engine;
@@ -28,7 +30,7 @@ public final class VersionReader {
         this.recent = keyspace == KeyspaceId.CLIENTS ? VersionCache.forClients() : VersionCache.forModule();
     }
 
-    /// Adds the values to pairs; null if one of them was deleted by compaction.
+    /// Loads the values of the pairs. Returns null if a compaction has deleted one of the versions.
     @Nullable
     public List<KeyValue> withValues(List<KeyValue> bare, MemoryBudget memoryBudget) {
         if (bare.size() >= MANY) {
@@ -57,8 +59,10 @@ public final class VersionReader {
         }
     }
 
-    /// Reads one version for a command; null if it does not exist or is a deletion. A client's key is
-    /// about to be overwritten, and is not cached. A module reads the same rows for many commands, such as
+    /// Reads one version of a key. Returns null if it does not exist or is a deletion.
+    ///
+    /// A client's key is not added to the cache, because the command that reads it usually
+    /// overwrites it. A module's row is added, because many commands read the same rows, such as
     /// the settings of a topic.
     @Nullable
     public KeyValue pair(Bytes key, long modRevision) {

@@ -1,26 +1,30 @@
 package io.althing.store.module;
 
-/// Follows the store while it applies the commands of an entry, and learns of their failures. Called
-/// on the applying thread.
+/// A listener that observes the store while it applies the commands of a log entry, and is notified
+/// when a command fails. Its methods are called on the apply thread.
 public interface ApplySupervisor {
-    /// Lets each exception end the entry, as tests want it.
+    /// A supervisor for tests that rethrows every exception, which aborts the log entry.
     ApplySupervisor STRICT = (_, failure) -> {
         throw failure;
     };
 
-    /// @param position of the command in its entry, from 0
+    /// Called before each command is applied.
+    ///
+    /// @param position the position of the command in its log entry, counted from 0
     default void commandBegins(int position) {}
 
-    /// Lets a state machine handle the end of a lease. These calls can be nested.
+    /// Called for each module when a lease ends. The implementation runs `handler`, or skips it.
+    /// These calls can be nested.
     ///
-    /// @param handler calls [StateMachineModule#leaseEnded]; the lease ends even if it is not run
+    /// @param handler calls [StateMachineModule#leaseEnded]. The lease ends even if the handler is
+    ///     not run
     default void leaseEnds(StateMachineModule module, long lease, Runnable handler) {
         handler.run();
     }
 
-    /// A defect has caused an exception. The changes of the step were taken back, and the store goes
-    /// on.
+    /// Called when a bug has caused an exception. The store has rolled back the changes of the
+    /// failed step, and continues.
     ///
-    /// @param step what has failed, without any data of clients
+    /// @param step describes what has failed; it contains no data of clients
     void failed(String step, RuntimeException failure);
 }

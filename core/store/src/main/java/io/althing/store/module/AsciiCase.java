@@ -1,11 +1,11 @@
 package io.althing.store.module;
 
-/// The case of names in replicated state. Only the letters A to Z have one here, so that no result
-/// depends on the version of Unicode.
+/// Converts names in the replicated state to lower case. Only the letters A to Z are converted, so
+/// the result does not depend on the Unicode version of a member's JDK.
 public final class AsciiCase {
     private AsciiCase() {}
 
-    /// Returns the form in which all spellings of a name are equal.
+    /// Returns the name with A to Z converted to lower case, for comparisons that ignore case.
     public static String lower(String name) {
         char[] letters = name.toCharArray();
         for (int i = 0; i < letters.length; i++) {

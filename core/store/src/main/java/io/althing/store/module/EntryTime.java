@@ -1,13 +1,14 @@
 package io.althing.store.module;
 
-/// The time of a log entry, in milliseconds since 1970.
+/// The cluster time of a log entry, in milliseconds since 1970.
 ///
-/// When the clocks of a majority jump ahead, the cluster's time goes on without the jump for a
-/// while, and then takes it in one step. Entries of that period announce the step, so that what
-/// begins in it keeps its length: see [Workspace#timeAfter].
+/// If the clocks of a majority jump ahead, the cluster time first ignores the jump for a while, and
+/// then catches up in one *step*. Entries of this waiting period announce the step. A timeout that
+/// starts in the period can therefore add the step to its deadline and keep its real length: see
+/// [Workspace#timeAfter].
 ///
-/// @param millis 0 if the entry has no time
-/// @param stepAtMillis the earliest time at which the step is taken; 0 if none is announced
+/// @param millis the time; 0 if the entry has none
+/// @param stepAtMillis the earliest cluster time at which the step happens; 0 if none is announced
 /// @param stepMillis the size of the step; 0 if none is announced
 public record EntryTime(long millis, long stepAtMillis, long stepMillis) {
     /// Returns a time that announces no step.
@@ -15,25 +16,28 @@ public record EntryTime(long millis, long stepAtMillis, long stepMillis) {
         return new EntryTime(millis, 0, 0);
     }
 
-    /// Returns the time after a delay, which includes the step if the delay lasts that long.
+    /// Returns the cluster time at which a delay that starts now will end. The announced step is
+    /// added if it happens before the delay ends.
     public long after(long delayMillis) {
         long endMillis = millis + delayMillis;
         return endMillis < stepAtMillis || endMillis > Long.MAX_VALUE - stepMillis ? endMillis : endMillis + stepMillis;
     }
 
-    /// Returns the time to record as the start of a period whose end is computed from it later.
+    /// Returns the start time to store for a period whose end will later be computed as start plus
+    /// length. The start is shifted so that this sum accounts for an announced step.
     ///
-    /// @param lengthMillis 0 if it has no end
+    /// @param lengthMillis the length of the period; 0 if it never ends
     public long startOf(long lengthMillis) {
         return lengthMillis > 0 ? after(lengthMillis) - lengthMillis : calendarMillis();
     }
 
-    /// Returns the time as it would be after the step.
+    /// Returns this time plus the announced step, which is the time that the members' clocks show.
     public long calendarMillis() {
         return millis + stepMillis;
     }
 
-    /// Returns this time as seen from a later one, which may include the step already.
+    /// Returns this time, advanced to `laterMillis` if that is later. The announced step shrinks by
+    /// the same amount, because the later time may already include it.
     public EntryTime atLeast(long laterMillis) {
         return laterMillis <= millis
                 ? this

@@ -7,13 +7,14 @@ import io.althing.store.data.WorkBudget;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The keyspace of a state machine module at one state.
+/// Read access to the keyspace of a state machine module, in one state of the store.
 ///
-/// A published view of a keyspace that is not resident is for immediate use: once compaction has
-/// deleted a version that it shows, reading that version throws
-/// [VersionCompactedException], and a later view has to be taken.
+/// Do not keep a published view of a keyspace whose values are on disk. Once a compaction has
+/// deleted a version that the view refers to, reading that version throws
+/// [VersionCompactedException], and you must get a newer view.
 public interface KeyspaceView {
-    /// The store's revision at this state, with the changes of a command under way.
+    /// Returns the store's revision in this state. Inside a command that has already changed a key,
+    /// this is the command's new revision.
     long revision();
 
     /// The feature level of the cluster at this state; see [io.althing.store.cluster.FeatureLevel].
@@ -22,8 +23,9 @@ public interface KeyspaceView {
     @Nullable
     KeyValue get(Bytes key);
 
-    /// Returns what a put at an earlier revision has stored; null if compaction has deleted it. Only a
-    /// published view has earlier versions: members compact at different times, so apply must not see them.
+    /// Returns the version of a key that was put at `modRevision`, or null if a compaction has
+    /// deleted it. Only a published view supports this method. Code that applies commands must not
+    /// see old versions, because members delete them at different times.
     default @Nullable KeyValue version(Bytes key, long modRevision) {
         throw new IllegalStateException("only a published view has earlier versions");
     }
@@ -31,15 +33,17 @@ public interface KeyspaceView {
     /// Returns at most `limit` pairs of a range, in key order.
     List<KeyValue> range(KeyRange range, int limit);
 
-    /// Like [#range], but values may be empty: reads nothing from the disk.
+    /// Returns at most `limit` pairs like [#range], but reads nothing from disk. The values may
+    /// therefore be empty.
     default List<KeyValue> rangeWithoutValues(KeyRange range, int limit) {
         return range(range, limit);
     }
 
-    /// How many keys there are in a range; costs little, however many they are.
+    /// Returns the number of keys in a range. The call is cheap, even for many keys.
     int count(KeyRange range);
 
-    /// The bytes of all keys and values. Costs little in a state that the store has published.
+    /// Returns the total size in bytes of all keys and values. The call is cheap on a view that the
+    /// store has published.
     default long liveBytes() {
         return range(new KeyRange(Bytes.EMPTY, null), Integer.MAX_VALUE).stream()
                 .mapToLong(pair -> (long) pair.key().length() + pair.value().length())
@@ -49,27 +53,30 @@ public interface KeyspaceView {
     /// Whether this lease exists.
     boolean hasLease(long id);
 
-    /// Whether this lease exists and requests may name it: for a lease that a module granted for
-    /// itself, such as a timer, they may not. At apply, they may not name another user's lease either: see
+    /// Returns whether this lease exists and a request may refer to it. A request may not refer to
+    /// a lease that a module granted for its own use, such as a timer. While a command is applied,
+    /// this method also checks that the command's user may use the lease: see
     /// [io.althing.store.command.Authorizer#checkLease].
     boolean hasClientLease(long id);
 
     /// The keys of this keyspace that are attached to a lease, in order.
     List<Bytes> leaseKeys(long id);
 
-    /// Returns a secret that all members share while authentication is on, for sealing what clients get and
-    /// must not understand. It is empty while authentication is off, and at apply.
+    /// Returns a secret that all members share while authentication is on. Use it to encrypt or
+    /// sign data that clients receive but must not interpret. The secret is empty while
+    /// authentication is off, and while a command is applied.
     default Bytes secret() {
         return Bytes.EMPTY;
     }
 
-    /// Returns the budget to which this view charges its work. Charge computation to it that is not
-    /// proportional to what was read, such as a loop over pairs of elements.
+    /// Returns the budget to which this view charges its reads. A module must also charge it for
+    /// any computation that grows faster than the data read, such as a loop over all pairs of
+    /// elements.
     default WorkBudget budget() {
         return WorkBudget.NONE;
     }
 
-    /// Returns a published view as one that charges a budget.
+    /// Returns a copy of this published view that charges its work to the given budget.
     default KeyspaceView charging(WorkBudget budget) {
         return this;
     }

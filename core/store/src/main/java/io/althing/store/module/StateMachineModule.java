@@ -8,89 +8,97 @@ import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
-/// A replicated state machine on a keyspace of its own.
+/// The replicated part of a feature: a state machine that applies requests to its own keyspace.
 ///
-/// Deterministic: the result depends only on the request and the keyspace, as every member must
-/// reach the same state. No clock, no randomness, no I/O, no order of a hash table, and no state in
-/// fields.
+/// An implementation must be deterministic, because every member must reach the same state. Its
+/// results may depend only on the request and the keyspace. It must not use a clock, random
+/// numbers, I/O or the iteration order of a hash table, and must not keep state in fields.
 public interface StateMachineModule {
-    /// Identifies the module and its keyspace in the log and on disk, so it never changes: 1 to
-    /// 255. Numbers below 128 are for modules of this repository.
+    /// Returns the number, from 1 to 255, that identifies the module and its keyspace in the log
+    /// and on disk. It must never change. Numbers below 128 are reserved for the modules of this
+    /// repository.
     int number();
 
-    /// For logs, metrics and errors: lower case, without spaces.
+    /// Returns the name of the module for logs, metrics and error messages, in lower case and
+    /// without spaces.
     String name();
 
     default KeyspaceOptions keyspaceOptions() {
         return KeyspaceOptions.ON_DISK;
     }
 
-    /// The feature level that the cluster must use before this request is accepted: the first one at
-    /// which all members know everything that the request contains.
+    /// Returns the lowest feature level at which every member understands this request. The request
+    /// is accepted only once the cluster has reached that level.
     default int featureLevel(Command.ModuleRequest request) {
         return FeatureLevel.FIRST;
     }
 
-    /// How urgent the request is. The member lowers the class of a large request by itself. Called on
-    /// any thread, before the request is proposed.
+    /// Returns the priority of the request on its way into the log. The member lowers the priority
+    /// of a large request automatically. Called on any thread, before the request is proposed.
     default WorkClass workClass(Command.ModuleRequest request) {
         return WorkClass.ORDINARY;
     }
 
-    /// Returns how large a request may be even if the member's limit for commands is lower: for clients that
-    /// cannot split what they send. At most 10 MiB.
+    /// Returns the request size in bytes that is always accepted, even if the member's limit for
+    /// commands is lower. This is for clients that cannot split their requests. It must not exceed
+    /// 10 MiB.
     default int guaranteedRequestBytes() {
         return 0;
     }
 
-    /// Applies a request, or refuses it: the response says why, and nothing has changed. After
-    /// an exception the store takes the changes back, refuses the request and reports a defect.
+    /// Applies a request and returns the response. To refuse the request, change nothing and return
+    /// a response that says why. If this method throws an exception, the store rolls the changes
+    /// back, refuses the request and reports a bug.
     ///
     /// @throws io.althing.store.data.UnreadableDataException if this version does not know the
-    ///     request: the member stops, as it would reach another state than the others
+    ///     request. The member then stops, because its state would otherwise differ from that of
+    ///     the other members
     ModuleResponse apply(Command.ModuleRequest moduleRequest, Workspace keys);
 
-    /// Returns whether a request of root is background work, which is never refused for its budget. If it
-    /// exceeds the budget, it is taken back and applied again while
-    /// [io.althing.store.data.WorkBudget#isSpent] tells it to do the least that it can.
+    /// Returns whether this request, sent as root, is background work of a controller. Such a
+    /// request is never refused for exceeding its work budget. Instead it is rolled back and
+    /// applied again, this time with [io.althing.store.data.WorkBudget#isSpent] returning true, so
+    /// that it does as little as possible.
     default boolean isOfController(Command.ModuleRequest moduleRequest, KeyspaceView keys) {
         return false;
     }
 
-    /// Called in the revision in which a lease ends, before the store deletes the keys that are
-    /// still attached to it: see [KeyspaceView#leaseKeys]. The lease itself does not exist any
-    /// more. After an exception the changes of this call are taken back, and the lease still ends.
+    /// Called when a lease ends, within the same revision. The lease no longer exists, but its keys
+    /// do (see [KeyspaceView#leaseKeys]); the store deletes them after this call. If this method
+    /// throws an exception, its changes are rolled back, and the lease still ends.
     ///
-    /// @param isExpiry whether the lease expired, rather than being revoked
+    /// @param isExpiry true if the lease expired, false if it was revoked
     default void leaseEnded(long lease, boolean isExpiry, Workspace keys) {}
 
-    /// What a caller must be allowed to do for this request, while authentication is on. By default
-    /// to write the key of each name that the request carries.
+    /// Returns the permissions that a caller needs for this request while authentication is on. By
+    /// default, the caller needs write permission for the key of each name in the request.
     default List<RangePermission> permissions(Command.ModuleRequest moduleRequest) {
         return RangePermission.writing(moduleRequest.names());
     }
 
-    /// The same, for a module that has to look up what a request changes.
+    /// Returns the permissions that a caller needs for this request. Override this variant if the
+    /// module must read its keyspace to find out what the request affects.
     ///
-    /// @param keys before the request
+    /// @param keys the keyspace before the request is applied
     default List<RangePermission> permissions(Command.ModuleRequest moduleRequest, KeyspaceView keys) {
         return permissions(moduleRequest);
     }
 
-    /// Whether the roles of a user give it one of the permissions that a request needs. A module whose
-    /// names form a tree may accept other ranges, too.
+    /// Returns whether a user's permissions satisfy one permission that a request needs. A module
+    /// whose names form a tree can override this to accept other ranges too.
     default boolean isGranted(RangePermission needed, UserPermissions granted) {
         return granted.includes(needed);
     }
 
-    /// The names that a caller must be allowed to write to end this lease. By default the keys
-    /// attached to it.
+    /// Returns the names for which a caller needs write permission to end this lease. By default,
+    /// these are the module's keys that are attached to the lease.
     default List<Bytes> namesOf(long lease, KeyspaceView keys) {
         return keys.leaseKeys(lease);
     }
 
-    /// For tests: checks what must hold between the keys of every state.
+    /// Checks the invariants that must hold among the module's keys in every state. Only tests call
+    /// this.
     ///
-    /// @throws IllegalStateException that names what does not hold
+    /// @throws IllegalStateException if an invariant is broken; the message says which
     default void checkInvariants(KeyspaceView keys) {}
 }

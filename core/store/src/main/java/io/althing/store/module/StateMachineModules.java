@@ -17,7 +17,10 @@ public final class StateMachineModules {
         this.all = all;
     }
 
-    /// @throws IllegalArgumentException if two of them have the same number or name
+    /// Creates the set of the given modules.
+    ///
+    /// @throws IllegalArgumentException if a number is not from 1 to 255, or if two modules have
+    ///     the same number or name
     public static StateMachineModules of(StateMachineModule... modules) {
         var sorted = new ArrayList<>(List.of(modules));
         sorted.sort(Comparator.comparingInt(StateMachineModule::number));
@@ -43,17 +46,17 @@ public final class StateMachineModules {
                 + module.getClass().getName() + ")";
     }
 
-    /// Sorted by number.
+    /// Returns the modules, sorted by number.
     public List<StateMachineModule> all() {
         return all;
     }
 
-    /// Sorted.
+    /// Returns the numbers of the modules in ascending order.
     public List<Integer> numbers() {
         return all.stream().map(StateMachineModule::number).toList();
     }
 
-    /// Returns null if this member does not have the module.
+    /// Returns the module with this number, or null if this member does not have it.
     public @Nullable StateMachineModule find(int number) {
         for (StateMachineModule module : all) {
             if (module.number() == number) {

@@ -1,7 +1,7 @@
 package io.althing.store.module;
 
-/// A version of a published state was superseded, compacted and deleted while it was read: read a
-/// later state.
+/// Thrown if a read of a published state needs a version that a compaction has deleted meanwhile.
+/// Repeat the read on a newer state.
 public final class VersionCompactedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

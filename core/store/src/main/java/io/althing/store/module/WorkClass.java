@@ -1,7 +1,7 @@
 package io.althing.store.module;
 
-/// How urgent a command is on its way into the log, most urgent first. It is not stored, and does
-/// not change what the command does.
+/// The priority of a command on its way into the log; the most urgent class comes first. The class
+/// is not stored, and does not change what the command does.
 public enum WorkClass {
     /// Leases, sessions, locks, elections and membership: small commands that other clients wait for.
     LIVENESS,

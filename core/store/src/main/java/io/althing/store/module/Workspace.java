@@ -11,73 +11,81 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 
-/// What a state machine module may change. All changes of one command make one revision.
+/// The read and write access that a state machine module has to its keyspace while it applies a
+/// command. All changes of one command form one revision.
 public interface Workspace extends KeyspaceView {
-    /// The revision of the changes that are made now: greater than that of any earlier change. A
-    /// module may use it as a unique number, as each command brings it one request at most.
+    /// Returns the revision that the current command's changes get, which is greater than that of
+    /// any earlier change. A module can use it as a unique number, because a command contains at
+    /// most one request for each module.
     long nextRevision();
 
-    /// The time of this request in milliseconds since 1970, the same for all requests of a log
-    /// entry: the cluster's time when the leader appended the entry. It never goes back, and one
-    /// wrong clock does not change it. Compare deadlines with it; compute them with [#timeAfter].
-    /// It is 0 only in a test that applies commands without a time.
+    /// Returns the cluster time at which the leader appended this log entry, in milliseconds since
+    /// 1970. All requests of an entry have the same time. It never goes back, and one wrong clock
+    /// does not affect it.
+    ///
+    /// Compare deadlines with this time, but compute them with [#timeAfter]. The time is 0 only in
+    /// tests that apply commands without a time.
     default long timeMillis() {
         return time().millis();
     }
 
-    /// The value that [#timeMillis] will have after a delay. It differs from their sum while the
-    /// cluster holds back a jump of its clocks.
+    /// Returns the value that [#timeMillis] will have after a delay. This is usually the current
+    /// time plus the delay. It is later if the cluster is holding back a jump of its clocks and
+    /// will catch up during the delay.
     ///
-    /// @param delayMillis not negative
+    /// @param delayMillis must not be negative
     default long timeAfter(long delayMillis) {
         return time().after(delayMillis);
     }
 
-    /// The time to record for something that is shown to users, or kept until it has some age. It
-    /// is [#timeMillis] with the jump that the cluster holds back, if there is one.
+    /// Returns the timestamp to store for something that is shown to users, or that is kept until
+    /// it reaches some age. It is [#timeMillis] plus any clock jump that the cluster is holding
+    /// back.
     default long calendarMillis() {
         return time().calendarMillis();
     }
 
-    /// The time of this log entry, from which the three methods above are derived.
+    /// Returns the time of this log entry, from which [#timeMillis], [#timeAfter] and
+    /// [#calendarMillis] are derived.
     EntryTime time();
 
-    /// The term of this log entry, by which an operation of a replaced leader can be refused.
+    /// Returns the Raft term of this log entry. A module can use it to refuse an operation that an
+    /// earlier leader has started.
     long term();
 
     default void put(Bytes key, Bytes value) {
         put(key, value, 0);
     }
 
-    /// Puts a key that is deleted when the lease ends.
+    /// Puts a key, and attaches it to a lease so that it is deleted when the lease ends.
     ///
-    /// @param lease must exist; 0 for none
+    /// @param lease the id of an existing lease, or 0 for none
     void put(Bytes key, Bytes value, long lease);
 
     /// Deletes a key, if it exists.
     void delete(Bytes key);
 
-    /// Grants a lease with a new id that belongs to the module, such as a timer. Clients can
-    /// neither renew it nor attach anything to it. When it ends, [StateMachineModule#leaseEnded] is
-    /// called.
+    /// Grants a lease for the module's own use, such as a timer. Clients can neither renew it nor
+    /// attach anything to it. When it ends, [StateMachineModule#leaseEnded] is called.
     ///
-    /// @param ttl positive
-    /// @return its id
+    /// @param ttl the time to live, which must be positive
+    /// @return the id of the new lease
     long grantLease(Duration ttl);
 
-    /// Grants a lease with an id that the request brings, so that other requests of the same batch
-    /// can name it.
+    /// Grants a lease with an id that the request has chosen, so that other requests of the same
+    /// batch can refer to it.
     ///
-    /// @param id of no lease that exists, and not 0
-    /// @param ttl positive
+    /// @param id must not be 0 or the id of an existing lease
+    /// @param ttl the time to live, which must be positive
     void grantLease(long id, Duration ttl);
 
-    /// Ends a lease before its time, if it exists, with its keys in all keyspaces.
-    /// [StateMachineModule#leaseEnded] is called for other modules, not for this one.
+    /// Revokes a lease, and deletes its keys in all keyspaces. Does nothing if the lease does not
+    /// exist. [StateMachineModule#leaseEnded] is called for the other modules, but not for this
+    /// one.
     void endLease(long id);
 
-    /// Returns at most `limit` of the clients' ordinary keys in a range, without their values. The
-    /// module must require the permission for what it reveals of them.
+    /// Returns at most `limit` keys of a range in the clients' keyspace, without their values. The
+    /// module must require read permission for anything that it reveals about these keys.
     default List<KeyValue> clientKeys(KeyRange range, int limit) {
         throw new IllegalStateException("only the workspace of a whole state machine has the clients' keys");
     }
@@ -85,13 +93,14 @@ public interface Workspace extends KeyspaceView {
     /// Returns the account of the user that a key is charged to; 0 for none.
     long accountOf(Bytes key);
 
-    /// Charges what some work puts to an account from [#accountOf]. For a controller that moves a
-    /// user's data to other keys, which would not count for the user's limit otherwise. It is never
-    /// refused. With the account 0, new keys are charged to no user, and others stay with their
-    /// user.
+    /// Runs `work`, and charges the keys that it puts to an account from [#accountOf]. A controller
+    /// uses this when it moves a user's data to other keys, so that the data still counts against
+    /// that user's limit. The limit never refuses this work.
+    ///
+    /// With the account 0, new keys are charged to no user, and existing keys keep their account.
     <T> T onAccount(long account, Supplier<T> work);
 
-    /// As before, for work without a result.
+    /// Does the same as [#onAccount] for work that has no result.
     default void runOnAccount(long account, Runnable work) {
         onAccount(account, () -> {
             work.run();
@@ -99,14 +108,16 @@ public interface Workspace extends KeyspaceView {
         });
     }
 
-    /// Returns the users and roles, with the changes of this command.
+    /// Returns the users and roles, including the changes of the current command.
     AuthState auth();
 
-    /// Replaces all users and roles, for a module that derives some of them from its own rows. The
-    /// module must charge the budget, and keep its callers from gaining permissions that are not its own.
+    /// Replaces all users and roles. This is for a module that derives some of them from its own
+    /// rows. The module must charge the work budget for this. It must also ensure that its callers
+    /// cannot gain permissions outside the module.
     void replaceUsersAndRoles(SortedMap<String, User> users, SortedMap<String, UserRole> roles);
 
-    /// Returns what takes back all changes of this request that come after this call, for a module
-    /// that finds out in the middle of them that it has to refuse the request.
+    /// Creates a savepoint. Running the returned action rolls back all changes that this request
+    /// makes after this call. Use it if the module may find out only halfway through that it must
+    /// refuse the request.
     Runnable savepoint();
 }

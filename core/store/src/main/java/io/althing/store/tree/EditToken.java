@@ -1,8 +1,8 @@
 package io.althing.store.tree;
 
-/// Identifies the changes between two publications by its object identity: a node may be changed in
-/// place only by the edit that created it.
+/// Marks the nodes that an editor has created since it last published the tree. Only these nodes
+/// may be changed in place, because no reader can see them. Tokens are compared by identity.
 final class EditToken {
-    /// Of no editor: nodes with it are never changed in place.
+    /// A token that no editor has, so nodes with it are never changed in place.
     static final EditToken FROZEN = new EditToken();
 }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 final class InnerNode extends TreeNode {
     final TreeNode[] children;
 
-    /// `lowKeys[i]` separates child `i` from the one before; the one of child 0 is the lower bound
-    /// of the whole node.
+    /// `lowKeys[i]` is the lower bound of the keys in child `i`, and separates that child from the
+    /// previous one. `lowKeys[0]` is the lower bound of the whole node.
     final byte[][] lowKeys;
 
     /// The number of entries in each child, so that counting does not read the children.
@@ -20,7 +20,8 @@ final class InnerNode extends TreeNode {
         this.counts = new int[CAPACITY];
     }
 
-    /// A key below the second child belongs to the first one.
+    /// Returns one less than the number of children: a search ignores the first lower bound,
+    /// because every key below the second child belongs to the first child.
     @Override
     int keyCount() {
         return Math.max(0, size - 1);

@@ -5,11 +5,12 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/// Eight bytes of each key of a node, after their common prefix. A search compares these, which are
-/// adjacent in memory, and at most one key: keys are anywhere in memory, and reading one takes
-/// longer than the rest of the search.
+/// Speeds up the search within one tree node. For each key of the node, it stores the eight bytes
+/// that follow the prefix which all these keys share. A search compares these numbers, which are
+/// adjacent in memory, and usually reads only one full key. Full keys are scattered over the heap,
+/// so reading one takes longer than the rest of the search.
 ///
-/// Immutable, so that versions of a node with the same keys share it.
+/// Immutable, so that versions of a node with the same keys can share an instance.
 final class KeyPrefixes {
     private static final KeyPrefixes NONE = new KeyPrefixes(0, new long[0]);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -17,7 +18,8 @@ final class KeyPrefixes {
     /// The length of the common prefix of all keys.
     private final int shared;
 
-    /// In ascending order: bytes as unsigned numbers with the top bit inverted.
+    /// The eight bytes of each key, in ascending order. The top bit is inverted, so that a signed
+    /// comparison gives the unsigned order.
     private final long[] heads;
 
     private KeyPrefixes(int shared, long[] heads) {
@@ -38,7 +40,7 @@ final class KeyPrefixes {
         return new KeyPrefixes(shared, heads);
     }
 
-    /// The prefixes after a key was inserted into the node at this position.
+    /// Returns the prefixes for the node after a key was inserted at this position.
     KeyPrefixes inserted(TreeNode treeNode, int position) {
         byte[] key = treeNode.key(position);
         if (heads.length == 0 || shared(key, treeNode.key(position == 0 ? 1 : 0)) < shared) {
@@ -51,14 +53,14 @@ final class KeyPrefixes {
         return new KeyPrefixes(shared, more);
     }
 
-    /// Returns the position of the key in the node, or `-(where it belongs) - 1`.
+    /// Returns the position of the key in the node or, if it is missing, `-(insertion point) - 1`.
     int search(TreeNode treeNode, byte[] key) {
         if (heads.length == 0) {
             return -1;
         }
         long head = head(key, shared);
         int low = firstNotBelow(head);
-        // Usually right: the common prefix is compared in this key only.
+        // The common case: the first candidate is the key, and one full comparison confirms it.
         if (low < heads.length && heads[low] == head && Arrays.equals(treeNode.key(low), key)) {
             return low;
         }
@@ -109,7 +111,8 @@ final class KeyPrefixes {
         return difference < 0 ? one.length : difference;
     }
 
-    /// A shorter key counts as if zeros followed.
+    /// Returns the eight bytes of the key at `from` as a sortable number. A key that ends earlier
+    /// is padded with zeros.
     private static long head(byte[] key, int from) {
         if (from + Long.BYTES <= key.length) {
             return (long) LONG.get(key, from) ^ Long.MIN_VALUE;

@@ -3,7 +3,7 @@ package io.althing.store.tree;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// One version of a sorted map. Immutable, except for [TreeEditor#current].
+/// One version of a sorted map. Immutable, unless it was returned by [TreeEditor#current].
 public final class Tree<E extends TreeEntry> {
     final TreeNode root;
 
@@ -26,7 +26,7 @@ public final class Tree<E extends TreeEntry> {
         return position >= 0 ? (E) leafNode.entries[position] : null;
     }
 
-    /// Returns how many keys are below this one.
+    /// Returns the rank of a key: the number of keys in the tree that sort before it.
     public int rank(byte[] key) {
         int rank = 0;
         TreeNode treeNode = root;

@@ -3,9 +3,11 @@ package io.althing.store.tree;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Builds a tree from entries in ascending order: much faster than single puts, and denser.
+/// Builds a tree from entries that are added in ascending key order. This is much faster than
+/// separate puts, and fills the nodes better.
 public final class TreeBuilder<E extends TreeEntry> {
-    /// Leaves some free space in each node, so that the first changes do not split all of them.
+    /// The number of entries per node. Some slots stay free, so the first insertions do not split
+    /// every node.
     private static final int FILL = TreeNode.CAPACITY - 8;
 
     private final List<TreeNode> leaves = new ArrayList<>();

@@ -2,11 +2,11 @@ package io.althing.store.tree;
 
 import org.jspecify.annotations.Nullable;
 
-/// Makes the next version of a tree. One thread owns it.
+/// Changes a tree and publishes new versions of it. Not thread-safe.
 ///
-/// Nodes that were made since the last [#publish] belong to this edit and are changed in place;
-/// older ones are shared with readers and copied on the first change. So a batch of changes copies
-/// each touched node once, however many changes fall into it.
+/// Nodes that were created since the last [#publish] are changed in place. Older nodes are shared
+/// with readers, and are copied when they are first changed. So between two publications each node
+/// is copied at most once, however often it changes.
 public final class TreeEditor<E extends TreeEntry> {
     private EditToken editToken = new EditToken();
     private TreeNode root;
@@ -26,7 +26,7 @@ public final class TreeEditor<E extends TreeEntry> {
         return new Tree<>(root);
     }
 
-    /// Goes back to what [#publish] returned.
+    /// Restores a version that [#publish] returned earlier, and discards all later changes.
     public void restore(Tree<E> earlier) {
         editToken = new EditToken();
         root = earlier.root;
@@ -39,9 +39,10 @@ public final class TreeEditor<E extends TreeEntry> {
         return position >= 0 ? (E) leafNode.entries[position] : null;
     }
 
-    /// The position of a key, existing or not: reading before writing then takes one search.
+    /// The position of a key in the tree, whether or not the key exists. With it, reading an entry
+    /// and then replacing it needs only one search.
     ///
-    /// @param <E> as in the tree
+    /// @param <E> the type of the tree's entries
     public static final class Place<E extends TreeEntry> {
         private final TreeEditor<E> editor;
         private final LeafNode leafNode;
@@ -53,13 +54,14 @@ public final class TreeEditor<E extends TreeEntry> {
             this.position = position;
         }
 
-        /// Returns the entry there; null if there is none.
+        /// Returns the entry at this position, or null if the key does not exist.
         @SuppressWarnings("unchecked") // Only entries of type E get in.
         public @Nullable E entry() {
             return position >= 0 ? (E) leafNode.entries[position] : null;
         }
 
-        /// Puts an entry with that key. The tree must not have changed since.
+        /// Stores an entry, which must have the key that was searched for. The tree must not have
+        /// changed since the search.
         public void put(E entry) {
             if (position >= 0) {
                 leafNode.entries[position] = entry;
@@ -94,7 +96,8 @@ public final class TreeEditor<E extends TreeEntry> {
         }
     }
 
-    /// Returns the new right sibling if the node had to be split.
+    /// Puts an entry into a subtree. Returns the new right sibling if the node had to be split, and
+    /// otherwise null.
     private @Nullable TreeNode put(TreeNode treeNode, E entry) {
         if (treeNode instanceof LeafNode leafNode) {
             return putInLeaf(leafNode, entry);
@@ -142,8 +145,8 @@ public final class TreeEditor<E extends TreeEntry> {
         return right;
     }
 
-    /// Splits in the middle, but keeps a node full that grows at its end, so that ascending keys
-    /// fill their leaves.
+    /// Returns where to split a full node: normally in the middle. If the new entry goes at the
+    /// very end, the node stays full, so that keys inserted in ascending order fill their leaves.
     private static int splitPoint(int position) {
         return position == TreeNode.CAPACITY ? TreeNode.CAPACITY : TreeNode.CAPACITY / 2;
     }

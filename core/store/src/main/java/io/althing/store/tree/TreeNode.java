@@ -2,9 +2,11 @@ package io.althing.store.tree;
 
 import org.jspecify.annotations.Nullable;
 
-/// A node is changed in place only by the edit that created it; any other edit copies it.
+/// A node of the B+tree. Only the edit that created a node may change it in place; later edits copy
+/// it. See [EditToken].
 abstract sealed class TreeNode permits LeafNode, InnerNode {
-    /// Large, so that a million keys have four levels and the array behind each key costs little.
+    /// The maximum number of entries or children in a node. It is large, so that a million keys
+    /// need only four levels, and the overhead per key is small.
     static final int CAPACITY = 64;
 
     /// A node that becomes smaller than this is merged with a sibling or filled from it.
@@ -17,7 +19,8 @@ abstract sealed class TreeNode permits LeafNode, InnerNode {
     final EditToken editToken;
     int size;
 
-    /// Null until the next search: built only when it is needed.
+    /// The search aid for this node's keys. It is null after the keys have changed, and is rebuilt
+    /// by the next search.
     private @Nullable KeyPrefixes keyPrefixes;
 
     TreeNode(EditToken editToken) {
@@ -27,10 +30,10 @@ abstract sealed class TreeNode permits LeafNode, InnerNode {
     /// Returns the number of keys that a search compares.
     abstract int keyCount();
 
-    /// Returns one of them; they ascend.
+    /// Returns the search key at this position. The keys are in ascending order.
     abstract byte[] key(int position);
 
-    /// Returns the position of the key, or `-(where it belongs) - 1`.
+    /// Returns the position of the key or, if it is missing, `-(insertion point) - 1`.
     final int search(byte[] key) {
         KeyPrefixes known = keyPrefixes;
         if (known == null) {
@@ -40,12 +43,13 @@ abstract sealed class TreeNode permits LeafNode, InnerNode {
         return known.search(this, key);
     }
 
-    /// To be called after a key was inserted at this position.
+    /// Updates the search aid. Must be called after a key was inserted at this position.
     final void keyInserted(int position) {
         keyPrefixes = keyPrefixes == null ? null : keyPrefixes.inserted(this, position);
     }
 
-    /// To be called after the keys have changed in another way.
+    /// Discards the search aid. Must be called after any change of the keys other than a single
+    /// insertion.
     final void keysMoved() {
         keyPrefixes = null;
     }
@@ -57,10 +61,12 @@ abstract sealed class TreeNode permits LeafNode, InnerNode {
     /// Returns the number of entries in the subtree.
     abstract int count();
 
-    /// Returns a key not above any in the subtree, and above all keys of the subtree before it.
+    /// Returns a lower bound for the keys in this subtree, which is above all keys of the previous
+    /// subtree.
     abstract byte[] lowKey();
 
-    /// Returns this node if `edit` made it, else a copy that `edit` may change.
+    /// Returns this node if it was created with the given token, and otherwise a copy that has this
+    /// token.
     abstract TreeNode editable(EditToken editToken);
 
     /// Moves everything from position `from` on into a new node of this kind.

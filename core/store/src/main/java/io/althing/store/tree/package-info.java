@@ -1,7 +1,8 @@
-/// A sorted map whose versions share structure: one editor changes it, and any number of readers
-/// keep the version they have.
+/// A persistent sorted map: one editor creates new versions, while any number of readers keep using
+/// older ones. The versions share all unchanged nodes.
 ///
-/// A B+tree with counts, which does not know what its entries mean.
+/// The map is a B+tree whose inner nodes count their entries, so it can find an entry by its
+/// position. It knows nothing about the meaning of the entries.
 @NullMarked
 package io.althing.store.tree;
 

@@ -6,17 +6,18 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The changes that watchers read from the store when they are not in memory any more. Any thread.
-/// Throws [io.althing.store.engine.EngineClosedException] once the store is closed.
+/// The stored changes of a keyspace, which a watcher reads when they are no longer in memory.
+/// Thread-safe. Reads throw [io.althing.store.engine.EngineClosedException] once the store is
+/// closed.
 public interface ChangeHistory {
     /// The last published revision.
     long revision();
 
     long compactedRevision();
 
-    /// Reads changes of the keys that match, from `fromRevision` to before `toRevision`, whole
-    /// revisions, stopping once they take `maxBytes`; null if some of them may have been compacted
-    /// away.
+    /// Reads the changes of matching keys from `fromRevision` (inclusive) to `toRevision`
+    /// (exclusive). It never splits a revision, and stops once the changes have reached `maxBytes`.
+    /// Returns null if a compaction may have deleted some of the changes.
     @Nullable
     Window changes(long fromRevision, long toRevision, Predicate<Bytes> matches, int maxBytes);
 
@@ -24,7 +25,9 @@ public interface ChangeHistory {
     @Nullable
     KeyValue pair(Bytes key, long modRevision);
 
-    /// @param changes only revisions with a match
-    /// @param nextRevision all revisions before it were read
+    /// The result of reading a part of the history.
+    ///
+    /// @param changes the revisions that contain a matching change
+    /// @param nextRevision the first revision that was not read
     record Window(List<RevisionChanges> changes, long nextRevision) {}
 }

@@ -5,17 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A watcher and its position: a link of the group's chain while it keeps up with the writers,
-/// otherwise a revision.
+/// A watcher that belongs to a [WatchGroup]. While it keeps up with the writes, its position is a
+/// link in the group's chain of changes. When it falls behind, its position is a revision, and it
+/// catches up from the recent revisions in memory or from the store.
 ///
-/// To join the chain without gap or duplicate, a watcher reads the hub's revision first and then,
-/// under the group's lock, the end of the chain. It may join once everything up to both revisions
-/// is delivered: later links are newer than both, as the hub updates its revision only after it has
-/// appended to all chains.
+/// To join the chain without a gap or a duplicate, the watcher first reads the hub's revision, and
+/// then the end of the chain under the group's lock. It may join once it has delivered everything
+/// up to both revisions. All later links are newer than both, because the hub raises its revision
+/// only after it has appended to all chains.
 final class GroupWatcher implements StoreWatcher {
     private static final int MAX_REVISIONS = 1_000;
 
-    /// How many revisions one call reads when none of them matches.
+    /// The maximum number of revisions that one poll scans without finding a match.
     private static final int MAX_LOOKED_AT = 10_000;
 
     private final WatchHub hub;
@@ -25,10 +26,10 @@ final class GroupWatcher implements StoreWatcher {
     private final long openedAt;
     private final Runnable onReady;
 
-    /// Index in the group's list, set by the group.
+    /// The position of this watcher in the group's list of watchers. The group sets it.
     int slot;
 
-    /// Index in the group's list of waiting watchers, set by the group.
+    /// The position of this watcher in the group's list of waiting watchers. The group sets it.
     int waitingSlot;
 
     // Guarded by the group's lock.
@@ -51,12 +52,14 @@ final class GroupWatcher implements StoreWatcher {
         }
     }
 
-    /// Whether it must read from the store, and there is something to read. Under the lock.
+    /// Returns whether this watcher is off the chain and has revisions to catch up on. The caller
+    /// holds the group's lock.
     boolean isBehind() {
         return place == null && nextRevision <= hub.revision();
     }
 
-    /// Under the lock.
+    /// Returns how many events in the chain this watcher has not yet taken. The caller holds the
+    /// group's lock.
     long pendingEvents(WatchGroup.Link tail) {
         return place == null ? 0 : tail.endEvents - place.endEvents;
     }
@@ -79,7 +82,7 @@ final class GroupWatcher implements StoreWatcher {
                     return waitForMore(published);
                 }
                 if (isAll) {
-                    // Saves another poll that finds nothing.
+                    // Register as waiting now, which saves another poll that would find nothing.
                     waitForMore(published);
                 }
             }
@@ -89,7 +92,8 @@ final class GroupWatcher implements StoreWatcher {
                 : deliver(taken, taken.getLast().revision(), isAll);
     }
 
-    /// Takes links from the chain and moves to the last one. Under the lock.
+    /// Adds the next links of the chain to `taken`, moves this watcher to the last of them, and
+    /// returns that link. The caller holds the group's lock.
     private WatchGroup.Link take(WatchGroup.Link from, List<RevisionChanges> taken, int maxBytes) {
         long bytes = 0;
         var link = from;
@@ -105,12 +109,14 @@ final class GroupWatcher implements StoreWatcher {
         return link;
     }
 
-    /// Called by the group when it wakes this watcher. Under the lock.
+    /// Notes that the group has taken this watcher off its waiting list to wake it. The caller
+    /// holds the group's lock.
     void taken() {
         isWaiting = false;
     }
 
-    /// Under the lock; `published` was read before the end of the chain.
+    /// Registers this watcher to be woken by the next event. The caller holds the group's lock, and
+    /// must have read `published` before it looked at the end of the chain.
     private PollResult waitForMore(long published) {
         nextRevision = Math.max(nextRevision, published + 1);
         if (!isWaiting) {
@@ -134,8 +140,8 @@ final class GroupWatcher implements StoreWatcher {
                 if (join()) {
                     return waitForMore(published);
                 }
-                // May be ahead of `published`: a batch that is being appended to the chains is in
-                // the ring already.
+                // This can be ahead of `published`. That is safe: a batch that is being appended to the chains is
+                // already among the hub's recent revisions.
                 covered = Math.max(hub.revision(), group.tail().matched.revision());
             }
             if (changeHistory == null) {
@@ -166,7 +172,8 @@ final class GroupWatcher implements StoreWatcher {
         }
     }
 
-    /// Advances, unless a new store has reset all watchers meanwhile.
+    /// Moves the next revision from `from` to `to`. Returns false, and changes nothing, if the
+    /// position has changed meanwhile, for example because the store was replaced.
     private boolean advance(long from, long to) {
         synchronized (group) {
             if (nextRevision != from) {
@@ -242,7 +249,8 @@ final class GroupWatcher implements StoreWatcher {
         return new PollResult.Events(keyEvents, revision, isAll);
     }
 
-    /// Between two stores the previous pairs cannot be read: the next store delivers these events.
+    /// Rewinds the watcher to this revision. While a snapshot replaces the store, previous versions
+    /// cannot be read, so the events are delivered later from the new store.
     private PollResult putBack(long revision) {
         synchronized (group) {
             nextRevision = revision;
@@ -251,7 +259,8 @@ final class GroupWatcher implements StoreWatcher {
         return new PollResult.NoEvents(revision - 1);
     }
 
-    /// Joins the end of the chain if everything before it is delivered. Under the lock.
+    /// Joins the chain at its end if this watcher has delivered all earlier revisions, and returns
+    /// whether it has joined. The caller holds the group's lock.
     private boolean join() {
         long covered = Math.max(hub.revision(), group.tail().matched.revision());
         if (nextRevision <= covered) {
@@ -261,7 +270,8 @@ final class GroupWatcher implements StoreWatcher {
         return true;
     }
 
-    /// Under the lock.
+    /// Leaves the chain if this watcher is too many links or bytes behind its end. The caller holds
+    /// the group's lock.
     void leaveIfFarBehind(WatchGroup.Link tail) {
         var at = place;
         if (at != null
@@ -271,7 +281,8 @@ final class GroupWatcher implements StoreWatcher {
         }
     }
 
-    /// Under the lock.
+    /// Drops this watcher's references to changes up to the revision, and leaves the chain if it
+    /// has not yet taken all of them. The caller holds the group's lock.
     void release(long revision) {
         var at = place;
         if (at == null) {
@@ -288,7 +299,8 @@ final class GroupWatcher implements StoreWatcher {
         return group.isDisplaced;
     }
 
-    /// Under the lock.
+    /// Leaves the chain, so that the next poll continues by revision. The caller holds the group's
+    /// lock.
     void fallBack(long publishedRevision) {
         var at = place;
         isWaiting = false;

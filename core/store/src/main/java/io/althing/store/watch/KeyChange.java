@@ -4,21 +4,26 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyValue;
 import org.jspecify.annotations.Nullable;
 
-/// One change of a key, shared by all watchers. The previous pair is read when the first of them
-/// needs it.
+/// One change of a key. All watchers share the same instance. The key's previous version is loaded
+/// only when a watcher first needs it.
 public final class KeyChange {
     private final KeyEvent plain;
     private final long previousRevision;
     private final long account;
     private volatile @Nullable KeyEvent withPrevious;
 
-    /// @param previousRevision the key's version that this change superseded; 0 if the key did not
-    ///     exist
+    /// Creates a change that is charged to no user.
+    ///
+    /// @param previousRevision the revision of the version that this change superseded; 0 if the
+    ///     key did not exist
     public KeyChange(boolean isDelete, KeyValue pair, long previousRevision) {
         this(isDelete, pair, previousRevision, 0);
     }
 
-    /// @param account the [io.althing.store.auth.User#account] that the pair is charged to; 0 for none
+    /// Creates a change that is charged to a user.
+    ///
+    /// @param account the [io.althing.store.auth.User#account] that the pair is charged to; 0 for
+    ///     none
     public KeyChange(boolean isDelete, KeyValue pair, long previousRevision, long account) {
         this.account = account;
         this.plain = new KeyEvent(isDelete, pair, null);
@@ -50,10 +55,12 @@ public final class KeyChange {
         return plain;
     }
 
-    /// Returns the event with the pair of the revision before, unless that was compacted.
+    /// Returns the event including the key's previous version, or without it if that version is
+    /// compacted.
     KeyEvent eventWithPrevious(ChangeHistory changeHistory) {
         long before = pair().modRevision() - 1;
-        // Checked first: a pair that was read before a compaction must not be delivered after it.
+        // Check this before the cached event: a previous version that was loaded before a compaction must not be
+        // delivered after it.
         if (previousRevision == 0 || before < changeHistory.compactedRevision()) {
             return plain;
         }
@@ -65,7 +72,7 @@ public final class KeyChange {
         return known;
     }
 
-    /// Approximate size in memory and as a message.
+    /// Estimates the size of this change in bytes, both in memory and in a message.
     int sizeBytes() {
         return 64 + pair().key().length() + pair().value().length();
     }

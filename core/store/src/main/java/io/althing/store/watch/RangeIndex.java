@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the groups whose range contains a key. Immutable; the hub checks newer groups separately.
+/// An interval tree that finds the watch groups whose range contains a key. Immutable; the hub
+/// separately checks the groups that were added after the index was built.
 ///
-/// The groups, sorted by the start of their ranges, form a balanced tree with the middle as root.
-/// Each node has the largest end of its subtree, so that a subtree that ends before the key is
-/// skipped.
+/// The groups are sorted by the start of their ranges, and form an implicit balanced tree whose
+/// root is the middle element. Each node stores the largest range end in its subtree, so a search
+/// can skip a subtree that ends before the key.
 final class RangeIndex {
     private final List<WatchGroup> sorted;
 
-    /// The largest end in the subtree with this root; null for no end.
+    /// For each node, the largest range end in its subtree; null if a range there has no end.
     private final @Nullable Bytes[] furthest;
 
     RangeIndex(Iterable<WatchGroup> groups) {

@@ -4,23 +4,28 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The latest revisions in memory, for watchers that are a little behind. Any thread.
+/// A ring buffer with the changes of the latest revisions, for watchers that are a little behind.
+/// Thread-safe.
 final class RecentRevisions {
     private static final long MAX_BYTES = 4 << 20;
 
     private final @Nullable RevisionChanges[] slots;
 
-    /// The size of each slot, so that old changes need not be read again.
+    /// The size in bytes of each slot's changes, so that dropping a slot need not measure them
+    /// again.
     private final int[] slotBytes;
 
     private long firstRevision;
 
-    /// One after the newest; the ring is empty if it equals `firstRevision`.
+    /// The revision after the newest one in the ring. The ring is empty if this equals
+    /// `firstRevision`.
     private long endRevision;
 
     private long sizeBytes;
 
-    /// @param capacity in revisions; a power of two
+    /// Creates an empty ring.
+    ///
+    /// @param capacity the maximum number of revisions, which must be a power of two
     RecentRevisions(int capacity) {
         slots = new RevisionChanges[capacity];
         slotBytes = new int[capacity];

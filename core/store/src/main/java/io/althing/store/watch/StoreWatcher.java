@@ -4,37 +4,43 @@ import java.util.List;
 
 /// A watcher of one range of keys. Used by one thread at a time.
 public interface StoreWatcher extends AutoCloseable {
-    /// Takes the next events: whole revisions, at least one if there is one, up to about `maxBytes`
-    /// and 1,000 revisions.
+    /// Returns the next events without waiting for new ones. A result contains whole revisions: at
+    /// least one if any is available, at most 1,000, and up to about `maxBytes`.
     PollResult poll(int maxBytes);
 
-    /// The store's revision when this watcher was opened: without a start revision it receives all
-    /// later changes.
+    /// Returns the store's revision at the time when this watcher was opened. A watcher without a
+    /// start revision receives all changes after this one.
     long openedAt();
 
     /// Whether everything up to [WatchHub#revision] was polled and the start revision is not in the
     /// future.
     boolean isSynced();
 
-    /// How many events [#poll] can return from memory; -1 if it must read from the store.
+    /// Returns how many events are queued in memory for [#poll], or -1 if the watcher is behind and
+    /// must first catch up.
     long bufferedEvents();
 
-    /// Whether [#poll] reports a compaction only because too many different ranges contain a changed key.
+    /// Returns true if this watcher was cancelled because too many different watched ranges contain
+    /// one changed key. [#poll] then reports a compaction, although none has happened.
     boolean isDisplaced();
 
-    /// Any thread.
+    /// Closes the watcher. Unlike the other methods, this may be called from any thread.
     @Override
     void close();
 
     sealed interface PollResult {
-        /// @param keyEvents never empty; ordered by revision, then by operation; a revision is never
-        ///     split
-        /// @param revision the store's revision at that time; beyond the last event's while
-        ///     catching up
-        /// @param isAll whether these are all events for now: `onReady` will be called for the next
+        /// A batch of events.
+        ///
+        /// @param keyEvents the events, ordered by revision and then by operation. The list is
+        ///     never empty, and never splits a revision
+        /// @param revision the store's revision at the time of the poll. It can be higher than that
+        ///     of the last event while the watcher catches up
+        /// @param isAll true if no further event is available now; `onReady` is then called when
+        ///     there is one
         record Events(List<KeyEvent> keyEvents, long revision, boolean isAll) implements PollResult {}
 
-        /// No events now: `onReady` will be called. All events up to `revision` are delivered.
+        /// No event is available now, and `onReady` will be called when there may be one. All
+        /// events up to `revision` have been delivered.
         record NoEvents(long revision) implements PollResult {}
 
         /// The next events were compacted; the watcher cannot continue.

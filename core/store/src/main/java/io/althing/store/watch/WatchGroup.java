@@ -7,23 +7,25 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All watchers of the same events. They share one chain of matching revisions, each with its own
-/// position.
+/// The watchers that have the same key range and the same filters. They share one *chain*, a linked
+/// list of the revisions with matching changes, in which each watcher has its own position.
 ///
-/// A link exists until all watchers have passed it. The group's lock guards the chain and all
-/// positions; no callback is called and no other lock is taken while it is held.
+/// A link is kept until all watchers have passed it. The group's lock guards the chain and all
+/// positions. While the lock is held, no callback is called and no other lock is taken.
 final class WatchGroup {
-    /// Watchers that are further behind leave the chain and read from the ring or the store.
+    /// A watcher that is more than this many links behind leaves the chain, and catches up from the
+    /// hub's recent revisions or from the store.
     static final int MAX_BEHIND_LINKS = 1_024;
 
     static final long MAX_BEHIND_BYTES = 16 << 20;
 
-    /// To find watchers that are too far behind all are checked, so this is done once in so many
-    /// links.
+    /// The search for watchers that are too far behind visits every watcher, so it runs only once
+    /// per this many new links.
     private static final int CHECK_EVERY_LINKS = 256;
 
     static final class Link {
-        /// Without its changes once no watcher needs them.
+        /// The matching changes of one revision. They are replaced by an empty list when they are
+        /// released to save memory.
         RevisionChanges matched;
 
         final long number;
@@ -33,7 +35,7 @@ final class WatchGroup {
         @Nullable
         Link next;
 
-        /// The end of an empty chain.
+        /// Creates the placeholder link with which an empty chain begins.
         Link() {
             this.matched = new RevisionChanges(0, List.of());
             this.number = 0;
@@ -49,7 +51,9 @@ final class WatchGroup {
         }
     }
 
-    /// Prefixes come first, and then wider ranges: a client cannot put many others in front of a prefix.
+    /// The order in which groups are kept if too many ranges contain one key: prefixes first, and
+    /// then wider ranges. So a client cannot displace the watch of a prefix by opening many
+    /// arbitrary ranges.
     static final Comparator<WatchGroup> BY_PRECEDENCE = Comparator.<WatchGroup, Boolean>comparing(
                     group -> !group.isPrefix)
             .thenComparing(group -> group.range.from())
@@ -57,10 +61,11 @@ final class WatchGroup {
             .thenComparing(group -> group.wantsPuts)
             .thenComparing(group -> group.wantsDeletes);
 
-    /// Whether it gets no more events, because too many ranges contain one key.
+    /// Whether this group was cancelled because too many watched ranges contain one changed key. It
+    /// then gets no more events.
     volatile boolean isDisplaced;
 
-    /// Whether the hub has forgotten it. Guarded by the hub's lock.
+    /// Whether the hub has unregistered this group. Guarded by the hub's lock.
     boolean isRemoved;
 
     private final boolean isPrefix;
@@ -95,7 +100,8 @@ final class WatchGroup {
         return keyChange.isDelete() ? wantsDeletes : wantsPuts;
     }
 
-    /// Returns whether this is the first match of the revision.
+    /// Collects a matching change of the revision that is being published. Returns whether it is
+    /// the first match in this revision.
     boolean match(KeyChange keyChange) {
         matches.add(keyChange);
         return matches.size() == 1;
@@ -120,7 +126,8 @@ final class WatchGroup {
         }
     }
 
-    /// Releases the changes up to a revision. Watchers that have not taken them read from the store.
+    /// Frees the changes up to a revision. Watchers that have not yet taken them leave the chain,
+    /// and must read them from the history.
     synchronized void release(long revision) {
         watchers.forEach(watcher -> watcher.release(revision));
         release(tail, revision);
@@ -132,7 +139,8 @@ final class WatchGroup {
         }
     }
 
-    /// Ends all watchers and adds them to `woken`.
+    /// Cancels all watchers of this group because too many ranges overlap, and adds them to
+    /// `woken`.
     synchronized void displace(long publishedRevision, List<GroupWatcher> woken) {
         isDisplaced = true;
         matches = new ArrayList<>(1);
@@ -166,7 +174,7 @@ final class WatchGroup {
         watchers.add(watcher);
     }
 
-    /// Returns whether the group is empty now.
+    /// Removes a watcher, and returns whether the group is now empty.
     synchronized boolean remove(GroupWatcher watcher) {
         var last = watchers.removeLast();
         if (last.slot != watcher.slot) {
@@ -177,7 +185,8 @@ final class WatchGroup {
         return watchers.isEmpty();
     }
 
-    /// In constant time: a client may close thousands of watchers of one group.
+    /// Removes a watcher from the waiting list in constant time, because a client may close
+    /// thousands of watchers of one group.
     private void removeWaiting(GroupWatcher watcher) {
         if (watcher.waitingSlot < waiting.size()
                 && waiting.get(watcher.waitingSlot).equals(watcher)) {

@@ -14,16 +14,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The watchers of one keyspace. Publishing happens on the applying thread; opening, polling and
-/// closing on any.
+/// Manages the watchers of one keyspace, and distributes new changes to them. The apply thread
+/// publishes changes. Any thread may open, poll and close watchers.
 ///
-/// The hub outlives the store: when a snapshot replaces the store, the next one is attached and
-/// every watcher continues from its own next revision.
+/// The hub outlives the store. When a snapshot replaces the store, the new store is attached, and
+/// every watcher continues at its own next revision.
 ///
-/// Its lock guards the registry of groups and is held while a batch is matched; each group's lock
-/// is taken inside it, never the other way round. Polling takes only the group's lock.
+/// The hub's lock guards the registry of groups, and is held while changes are matched against
+/// them. A group's lock may be taken inside the hub's lock, never the other way round. Polling
+/// takes only the group's lock.
 public final class WatchHub {
-    /// The cost of adding one range to the index, in checks of single ranges.
+    /// The cost of adding one range to the index, relative to checking one range against a key.
     private static final long INDEXING_COST = 8;
 
     @Limit(
@@ -40,19 +41,21 @@ public final class WatchHub {
     private final Map<Bytes, List<WatchGroup>> singles = new HashMap<>();
     private final TreeMap<WatchGroup, WatchGroup> ranges = new TreeMap<>(WatchGroup.BY_PRECEDENCE);
 
-    /// The index is rebuilt only when that is cheaper than checking new ranges one by one, as
-    /// ranges may come and go all the time.
+    /// The index of the watched ranges. Ranges come and go all the time, so it is rebuilt only when
+    /// that is cheaper than checking the new ranges one by one.
     private RangeIndex rangeIndex = new RangeIndex(List.of());
 
-    /// Groups that are not in the index yet, and how often they were checked.
+    /// The groups that are not yet in the index. `askedRecent` counts the checks that this has
+    /// cost.
     private final Set<WatchGroup> recent = new LinkedHashSet<>();
 
     private long askedRecent;
 
-    /// Groups in the index without watchers.
+    /// The number of groups that are still in the index but have no watchers.
     private int emptyGroups;
 
-    /// What was added to the chains since old changes were last released, and the revision then.
+    /// The bytes that were added to all chains since old changes were last released, which happened
+    /// at `lastReleaseRevision`.
     private long chainedBytes;
 
     private long lastReleaseRevision;
@@ -65,8 +68,9 @@ public final class WatchHub {
         this(RECENT_REVISIONS);
     }
 
-    /// A hub for the keyspace of a state machine module. It keeps fewer revisions in memory: its
-    /// watchers are seldom behind, and objects that are kept for a while are costly to collect.
+    /// Creates a hub for the keyspace of a state machine module. It keeps fewer revisions in
+    /// memory, because such watchers are rarely behind, and medium-lived objects are costly for the
+    /// garbage collector.
     public static WatchHub forModule() {
         return new WatchHub(MODULE_RECENT_REVISIONS);
     }
@@ -75,11 +79,12 @@ public final class WatchHub {
         this.ring = new RecentRevisions(recentRevisions);
     }
 
-    /// Opens a watcher of `range` from `startRevision` on (0: after the current revision).
+    /// Opens a watcher for a range of keys.
     ///
-    /// @param withPrevious whether events have the pair before
-    /// @param onReady called, on the applying thread or within a call to the watcher, when
-    ///     [StoreWatcher#poll] may have events after it had none; must not block
+    /// @param startRevision the first revision to deliver; 0 to start after the current revision
+    /// @param withPrevious whether each event includes the key's previous version
+    /// @param onReady called when [StoreWatcher#poll] may have events again after it had none. It
+    ///     runs on the apply thread or inside a call to the watcher, and must not block
     public StoreWatcher open(
             KeyRange range,
             long startRevision,
@@ -96,7 +101,7 @@ public final class WatchHub {
         }
     }
 
-    /// The revision up to which watchers that keep up have all events.
+    /// Returns the last revision that was published to the watchers.
     public long revision() {
         return revision;
     }
@@ -105,7 +110,7 @@ public final class WatchHub {
         return watcherCount;
     }
 
-    /// Replaces the history that watchers read, and makes them all read from it next.
+    /// Attaches the history of a new store. All watchers are woken, and continue from that history.
     public void attach(ChangeHistory next) {
         var woken = new ArrayList<GroupWatcher>();
         synchronized (this) {
@@ -181,7 +186,9 @@ public final class WatchHub {
         }
     }
 
-    /// Each range that contains a key costs the applying thread time and memory for each change of it.
+    /// Cancels the watch groups beyond the limit of overlapping ranges. The limit exists because,
+    /// for every change of a key, each range that contains the key costs time and memory on the
+    /// apply thread.
     private void displaceExcess(List<WatchGroup> containing, List<GroupWatcher> woken) {
         if (containing.size() > OVERLAPPING_MAX) {
             containing.sort(WatchGroup.BY_PRECEDENCE);
@@ -194,7 +201,8 @@ public final class WatchHub {
         }
     }
 
-    /// Keeps the chains of all groups together from holding much more than twice [#RELEASE_EVERY_BYTES].
+    /// Frees old changes, so that the chains of all groups together never hold much more than twice
+    /// [#RELEASE_EVERY_BYTES].
     private void releaseOldChanges() {
         if (chainedBytes > RELEASE_EVERY_BYTES) {
             forEachGroup(group -> group.release(lastReleaseRevision));
@@ -242,7 +250,7 @@ public final class WatchHub {
         return group;
     }
 
-    /// Revisions in memory for watchers that are a little behind.
+    /// Returns how many revisions are kept in memory for watchers that are a little behind.
     public long ringRevisions() {
         return ring.revisions();
     }
@@ -251,7 +259,7 @@ public final class WatchHub {
         return ring.sizeBytes();
     }
 
-    /// How many watchers must read from the store. Checks all.
+    /// Returns how many watchers have fallen behind and are catching up. This visits every watcher.
     public int behindCount() {
         var groups = new ArrayList<WatchGroup>();
         synchronized (this) {
@@ -260,7 +268,7 @@ public final class WatchHub {
         return groups.stream().mapToInt(WatchGroup::behindCount).sum();
     }
 
-    /// Events that watchers which keep up have yet to take. Checks all.
+    /// Returns how many events are queued for the watchers that keep up. This visits every watcher.
     public long pendingEvents() {
         var groups = new ArrayList<WatchGroup>();
         synchronized (this) {
