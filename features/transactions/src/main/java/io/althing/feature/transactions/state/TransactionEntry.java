@@ -10,6 +10,11 @@ final class TransactionEntry {
     /// As it was stored last.
     private final Transaction stored;
 
+    /// Of the request that began the transaction, to recognise a repetition of it.
+    final int begunBranches;
+
+    final boolean isBegunSubmitted;
+
     TransactionState state;
     int checks;
     int branches;
@@ -33,12 +38,14 @@ final class TransactionEntry {
     private boolean isCheckCounted;
 
     /// Creates a transaction that is not stored yet.
-    TransactionEntry(Transaction begun) {
-        this(new StoredTransaction(begun, 0, 0, 0, 0, 0));
+    TransactionEntry(Transaction begun, int branches, boolean isSubmitted) {
+        this(new StoredTransaction(begun, 0, 0, 0, 0, 0, branches, isSubmitted));
     }
 
     TransactionEntry(StoredTransaction row) {
         this.stored = row.transaction();
+        this.begunBranches = row.begunBranches();
+        this.isBegunSubmitted = row.isBegunSubmitted();
         this.state = stored.state();
         this.checks = stored.checks();
         this.branches = stored.branches();
@@ -104,6 +111,6 @@ final class TransactionEntry {
     StoredTransaction row(long timerMillis) {
         stuck += Boolean.compare(isCheckStuck(), isCheckCounted);
         isCheckCounted = isCheckStuck();
-        return new StoredTransaction(transaction(), called, open, next, checkMillis, timerMillis);
+        return new StoredTransaction(transaction(), called, open, next, checkMillis, timerMillis, begunBranches, isBegunSubmitted);
     }
 }

@@ -1,5 +1,7 @@
 package io.althing.feature.transactions.state;
 
+import java.util.stream.IntStream;
+import java.util.Objects;
 import static io.althing.feature.transactions.state.TransactionTables.BARRIER;
 import static io.althing.feature.transactions.state.TransactionTables.LOCKS;
 import static io.althing.feature.transactions.state.TransactionTables.NUMBERS;
@@ -105,7 +107,7 @@ final class TransactionWriter {
                 0,
                 0,
                 0,
-                ""));
+                ""), branchesOf(begin).size(), begin.isSubmitted());
         for (BranchSpec spec : begin.branches()) {
             addBranch(transaction, spec, false);
         }
@@ -126,23 +128,31 @@ final class TransactionWriter {
                 || !stored.user().equals(user)
                 || timeoutMillis != begin.timeoutMillis()
                 || !stored.retry().equals(begin.retry())
-                || begin.isSubmitted() && existing.state == TransactionState.ACTIVE) {
+                || !Objects.equals(stored.check(), begin.check())
+                || existing.isBegunSubmitted != begin.isSubmitted()) {
             return false;
         }
-        for (BranchSpec spec : begin.branches()) {
-            var branch = log.reader.branch(existing, spec.name());
-            if (branch == null || !log.reader.spec(existing, branch.number).equals(spec)) {
-                return false;
-            }
-        }
-        return true;
+        return IntStream.rangeClosed(1, existing.begunBranches)
+                .mapToObj(number -> log.reader.spec(existing, number))
+                .toList()
+                .equals(branchesOf(begin));
+    }
+
+    /// A branch that a request has twice is added once.
+    private static List<BranchSpec> branchesOf(TransactionOperation.Begin begin) {
+        return begin.branches().stream().distinct().toList();
     }
 
     /// Returns whether it is new.
     private boolean addBranch(TransactionEntry transaction, BranchSpec spec, boolean isReported) {
         var existing = log.reader.branch(transaction, spec.name());
         if (existing != null) {
-            if (!log.reader.spec(transaction, existing.number).equals(spec)) {
+            // Until the try is reported, the stage shows whether the first request has announced a report.
+            boolean isReportNew = isReported
+                    && transaction.hasTries()
+                    && existing.tried == TryState.UNKNOWN
+                    && existing.stage != Stage.TRYING;
+            if (isReportNew || !log.reader.spec(transaction, existing.number).equals(spec)) {
                 throw TransactionRefusal.EXISTS.of(spec.name());
             }
             return false;

@@ -83,4 +83,20 @@ class MessageTest {
         assertThat(log.state("t")).isEqualTo(TransactionState.ROLLED_BACK);
         log.withoutEffect(report(question, CallOutcome.Kind.SUCCEEDED, "", Bytes.EMPTY));
     }
+
+    @Test
+    void preparingAgainWithAnotherCheckIsAConflict() {
+        var prepare = TransactionFixture.begin("again", TransactionKind.MESSAGE, TransactionFixture.spec("a"));
+        log.done(prepare);
+        var checked = new TransactionOperation.Begin(
+                "again",
+                prepare.kind(),
+                prepare.application(),
+                prepare.timeoutMillis(),
+                prepare.retry(),
+                TransactionFixture.call("shop", "check"),
+                prepare.branches(),
+                false);
+        assertThat(log.refusal(checked)).isEqualTo(TransactionRefusal.EXISTS);
+    }
 }

@@ -191,4 +191,17 @@ class SagaTest {
         assertThat(log.calls).hasSize(2_000).endsWith("-1", "-0");
         assertThat(log.state("t")).isEqualTo(TransactionState.ROLLED_BACK);
     }
+
+    @Test
+    void beginningAgainWithOtherStepsIsAConflict() {
+        log.done(saga("t", spec("a"), spec("b")));
+        log.withoutEffect(saga("t", spec("a"), spec("b")));
+        for (var other : List.of(
+                saga("t", spec("a")),
+                saga("t"),
+                saga("t", spec("a"), spec("a")),
+                TransactionFixture.begin("t", TransactionKind.SAGA, spec("a"), spec("b")))) {
+            assertThat(log.refusal(other)).as("%s", other).isEqualTo(TransactionRefusal.EXISTS);
+        }
+    }
 }

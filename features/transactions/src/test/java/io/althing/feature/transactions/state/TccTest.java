@@ -129,4 +129,18 @@ class TccTest {
         assertThat(log.store.keys(TransactionsModule.NUMBER).count(new KeyRange(Bytes.EMPTY, null)))
                 .isZero();
     }
+
+    @Test
+    void aRepeatIsComparedWithTheFirstRequestAndNotWithLaterBranches() {
+        var begin = begin("t", TransactionKind.TCC, spec("a"), spec("b"));
+        log.done(begin, new TransactionOperation.AddBranch("t", spec("c"), false));
+        log.withoutEffect(begin);
+        for (var other : List.of(
+                begin("t", TransactionKind.TCC, spec("a")),
+                begin("t", TransactionKind.TCC, spec("a"), spec("c")),
+                begin("t", TransactionKind.TCC, spec("a"), spec("b"), spec("c")),
+                new TransactionOperation.AddBranch("t", spec("c"), true))) {
+            assertThat(log.refusal(other)).as("%s", other).isEqualTo(TransactionRefusal.EXISTS);
+        }
+    }
 }
