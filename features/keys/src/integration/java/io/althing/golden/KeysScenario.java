@@ -69,17 +69,17 @@ record KeysScenario(Recording log) {
         write(new KeysOperation.TakeLock(id(3), new KeyName(false, A), "bob", ""));
         write(new KeysOperation.TakeLock(id(4), new KeyName(false, A), "bob", ""));
         var reads = new ReadSet(List.of(new ReadSet.Point(A, 0)), List.of(new ReadSet.Span(A, B, 0)));
-        write(new KeysOperation.CommitOrdinary(holder, log.member.store().revision(), reads, List.of(A), List.of(B)));
+        write(new KeysOperation.CommitOrdinary(holder, "ann", log.member.store().revision(), reads, List.of(A), List.of(B)));
         log.writeRefused(
-                KeysModule.MACHINE.command(new KeysOperation.CommitOrdinary(id(5), 0, reads, List.of(A), List.of())));
-        write(new KeysOperation.RollBack(id(6)));
+                KeysModule.MACHINE.command(new KeysOperation.CommitOrdinary(id(5), "ann", 0, reads, List.of(A), List.of())));
+        write(new KeysOperation.RollBack(id(6), "ann"));
         write(new KeysOperation.CountConflicts(List.of(new KeysOperation.Conflicts(new KeyName(false, A), 2))));
     }
 
     private void sharded() {
         write(new KeysOperation.Observe(timestamp() + 2));
         write(new KeysOperation.CommitInOneStep(
-                id(10), timestamp(), ReadSet.NONE, List.of(new ShardWrite(A, VALUE), new ShardWrite(B, VALUE))));
+                id(10), "ann", timestamp(), ReadSet.NONE, List.of(new ShardWrite(A, VALUE), new ShardWrite(B, VALUE))));
         TxId primary = id(11);
         TxId secondary = id(12);
         long snapshot = timestamp();

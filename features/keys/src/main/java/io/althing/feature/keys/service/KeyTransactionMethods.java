@@ -1,5 +1,6 @@
 package io.althing.feature.keys.service;
 
+import io.althing.feature.keys.state.KeyOutcomes;
 import static io.althing.feature.keys.service.KeysMessages.bytes;
 import static io.althing.feature.keys.service.KeysMessages.id;
 import static io.althing.feature.keys.service.KeysMessages.wire;
@@ -55,7 +56,7 @@ final class KeyTransactionMethods {
         methods.add(KeyTransactionsGrpc.getCommitMethod(), this::commit);
         methods.add(
                 KeyTransactionsGrpc.getRollbackMethod(),
-                (caller, request) -> requests.decide(caller, new KeysOperation.RollBack(id(request))));
+                (caller, request) -> requests.decide(caller, new KeysOperation.RollBack(id(request), userOf(caller))));
         methods.add(
                 KeyTransactionsGrpc.getListMethod(),
                 (caller, _) -> replica.read(
@@ -63,6 +64,10 @@ final class KeyTransactionMethods {
                         ReadPermission.ROOT,
                         Consistency.LINEARIZABLE,
                         keys -> KeyTransactionList.of(keys, replica.timeMillis())));
+    }
+
+    private static String userOf(Caller caller) {
+        return Objects.requireNonNullElse(caller.user(), KeyOutcomes.ANYONE);
     }
 
     private CompletableFuture<ReadKeysResponse> read(Caller caller, ReadKeysRequest request) {
@@ -141,8 +146,7 @@ final class KeyTransactionMethods {
     private CompletableFuture<LockKeyResponse> lock(Caller caller, LockKeyRequest request) {
         TxId transaction = id(request.getTransaction());
         var name = new KeyName(request.getSharded(), bytes(request.getKey()));
-        String user = Objects.requireNonNullElse(caller.user(), "");
-        return requests.send(caller, new KeysOperation.TakeLock(transaction, name, user, request.getLabel()))
+        return requests.send(caller, new KeysOperation.TakeLock(transaction, name, userOf(caller), request.getLabel()))
                 .thenCompose(response -> response instanceof KeysResponse.LockState(boolean isGranted) && isGranted
                         ? CompletableFuture.completedFuture(null)
                         : replica.awaitTurn(caller, transaction))
@@ -172,6 +176,7 @@ final class KeyTransactionMethods {
                             caller,
                             new KeysOperation.CommitInOneStep(
                                     transaction,
+                                    userOf(caller),
                                     request.getSnapshot(),
                                     reads,
                                     KeysMessages.shardWrites(request.getWritesList()))));
@@ -188,7 +193,7 @@ final class KeyTransactionMethods {
                             : new Command.Put(key, bytes(write.getValue()), write.getLease(), false, false, false));
         }
         commands.addFirst(KeysModule.MACHINE.command(
-                new KeysOperation.CommitOrdinary(transaction, request.getSnapshot(), reads, puts, deletes)));
+                new KeysOperation.CommitOrdinary(transaction, userOf(caller), request.getSnapshot(), reads, puts, deletes)));
         commands.addAll(replica.effects(caller, request));
         return requests.commit(caller, new Command.Batch(commands).onBehalfOf(caller));
     }

@@ -76,7 +76,7 @@ final class ShardMethods {
                         caller,
                         PARTICIPANT,
                         Consistency.LINEARIZABLE,
-                        keys -> KeysMessages.outcome(KeyOutcomes.find(keys, id(request)))));
+                        keys -> KeysMessages.outcome(KeyOutcomes.find(keys, id(request), KeyOutcomes.ANYONE))));
         methods.add(
                 ShardsGrpc.getFinishMethod(),
                 (caller, request) -> send(

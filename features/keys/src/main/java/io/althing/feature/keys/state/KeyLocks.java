@@ -1,5 +1,6 @@
 package io.althing.feature.keys.state;
 
+import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.Refusal;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
@@ -17,7 +18,10 @@ final class KeyLocks {
     static KeysResponse take(Workspace keys, KeysOperation.TakeLock request) {
         TxId transaction = request.transaction();
         KeyName name = request.name();
-        KeyOutcomes.requireRunning(keys, transaction);
+        KeyOutcomes.requireRunning(keys, transaction, request.user());
+        if (isOfOtherUser(keys, transaction, request.user())) {
+            throw notOwned();
+        }
         TxId holder = KeysTables.HOLDERS.get(keys, name);
         var wait = KeysTables.WAITS.get(keys, transaction);
         if (transaction.equals(holder) || (wait != null && wait.name().equals(name))) {
@@ -34,7 +38,7 @@ final class KeyLocks {
         List<KeysResponse.Edge> cycle = cycle(keys, transaction, name);
         if (!cycle.isEmpty()) {
             release(keys, transaction);
-            KeyOutcomes.record(keys, transaction, 0);
+            KeyOutcomes.record(keys, transaction, request.user(), 0);
             return new KeysResponse.Deadlock(cycle);
         }
         if (!KeysTables.OPEN.contains(keys, transaction)) {
@@ -47,6 +51,34 @@ final class KeyLocks {
             KeysTables.WAITS.put(keys, transaction, new KeysTables.Wait(name, keys.nextRevision()));
         }
         return new KeysResponse.LockState(holder == null);
+    }
+
+    /// Returns whether another user holds or awaits locks under this id.
+    static boolean isOfOtherUser(KeyspaceView keys, TxId transaction, String user) {
+        return KeysTables.OPEN.get(keys, transaction) instanceof KeysTables.Open open
+                && !KeyOutcomes.areSame(open.user(), user);
+    }
+
+    private static RefusalException notOwned() {
+        return Refusal.Kind.PERMISSION_DENIED.because(
+                "the transaction with this id belongs to another user: choose a new random id");
+    }
+
+    /// Releases the locks of a transaction for its rollback, which only its user and root may request.
+    ///
+    /// @return the user whose transaction is rolled back
+    static String releaseFor(Workspace keys, TxId transaction, String caller) {
+        var open = KeysTables.OPEN.get(keys, transaction);
+        if (open == null) {
+            return caller;
+        }
+        if (!KeyOutcomes.areSame(open.user(), caller)
+                && keys.auth().isEnabled()
+                && !keys.auth().permissions(caller).isRoot()) {
+            throw notOwned();
+        }
+        release(keys, transaction);
+        return open.user();
     }
 
     /// Returns the cycle that a new wait would close; empty if there is none. A transaction waits

@@ -1,5 +1,6 @@
 package io.althing.feature.keys.state;
 
+import java.util.Comparator;
 import io.althing.platform.state.Refusal;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
@@ -7,8 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps how transactions have ended. A transaction ends once: a client that has lost the response
 /// to its commit asks here, and a request that arrives after a rollback is refused.
+///
+/// Outcomes are kept for each user. An optimistic transaction is unknown here until its commit, so
+/// another user could otherwise decide it in advance.
 
 public final class KeyOutcomes {
+    /// The user while authentication is off, and of commits across clusters, which any client of
+    /// sharded keys may finish. It sees the outcomes of all users, and all users see its outcomes.
+    public static final String ANYONE = "";
+
     /// How long after its deadline the outcome of a transaction is known.
     private static final long KEPT_MILLIS = 20_000;
 
@@ -17,21 +25,31 @@ public final class KeyOutcomes {
 
     private KeyOutcomes() {}
 
-    private static KeysTables.OutcomeKey keyOf(TxId transaction) {
-        long due = Math.ceilDiv(transaction.dueMillis() + KEPT_MILLIS, ROUNDING_MILLIS) * ROUNDING_MILLIS;
-        return new KeysTables.OutcomeKey(due, transaction);
+    private static long forgetMillis(TxId transaction) {
+        return Math.ceilDiv(transaction.dueMillis() + KEPT_MILLIS, ROUNDING_MILLIS) * ROUNDING_MILLIS;
     }
 
-    /// Returns the outcome; null if none is stored.
-    public static KeysResponse.@Nullable Ended find(KeyspaceView keys, TxId transaction) {
-        var ending = KeysTables.OUTCOMES.get(keys, keyOf(transaction));
-        ending = ending == null ? KeysTables.DECISIONS.get(keys, transaction) : ending;
+    /// Returns whether two users may act on each other's transactions.
+    static boolean areSame(String user, String other) {
+        return user.equals(other) || user.equals(ANYONE) || other.equals(ANYONE);
+    }
+
+    /// Returns the outcome of a user's transaction; null if none is stored.
+    public static KeysResponse.@Nullable Ended find(KeyspaceView keys, TxId transaction, String user) {
+        var ending = KeysTables.OUTCOMES
+                .where(forgetMillis(transaction), transaction)
+                .scan(keys)
+                .filter(row -> areSame(row.key().user(), user))
+                .map(row -> row.value())
+                .max(Comparator.comparingLong(KeysTables.Ending::revision))
+                .orElseGet(() -> KeysTables.DECISIONS.get(keys, transaction));
         return ending == null ? null : ended(ending.revision());
     }
 
     /// @param revision 0 for a rollback
-    static KeysResponse.Ended record(Workspace keys, TxId transaction, long revision) {
-        KeysTables.OUTCOMES.put(keys, keyOf(transaction), new KeysTables.Ending(revision));
+    static KeysResponse.Ended record(Workspace keys, TxId transaction, String user, long revision) {
+        var key = new KeysTables.OutcomeKey(forgetMillis(transaction), transaction, user);
+        KeysTables.OUTCOMES.put(keys, key, new KeysTables.Ending(revision));
         return ended(revision);
     }
 
@@ -41,21 +59,21 @@ public final class KeyOutcomes {
     }
 
     /// Returns the outcome of a transaction, which is a rollback unless it has ended before.
-    static KeysResponse.Ended rollBack(Workspace keys, TxId transaction) {
+    static KeysResponse.Ended rollBack(Workspace keys, TxId transaction, String user) {
         requirePlausible(keys, transaction);
-        if (find(keys, transaction) instanceof KeysResponse.Ended ended) {
+        if (find(keys, transaction, user) instanceof KeysResponse.Ended ended) {
             return ended;
         }
-        if (keyOf(transaction).dueMillis() <= keys.timeMillis()) {
+        if (forgetMillis(transaction) <= keys.timeMillis()) {
             return new KeysResponse.Ended(KeysResponse.Ended.State.FORGOTTEN, 0);
         }
-        return record(keys, transaction, 0);
+        return record(keys, transaction, user, 0);
     }
 
     /// Refuses the request unless its transaction can still commit.
-    static void requireRunning(Workspace keys, TxId transaction) {
+    static void requireRunning(Workspace keys, TxId transaction, String user) {
         requirePlausible(keys, transaction);
-        if (find(keys, transaction) != null) {
+        if (find(keys, transaction, user) != null) {
             throw KeysReason.ENDED.because("the transaction has ended: Rollback tells how");
         }
         if (transaction.dueMillis() <= keys.timeMillis()) {

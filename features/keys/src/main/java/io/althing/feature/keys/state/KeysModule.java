@@ -42,10 +42,10 @@ public final class KeysModule extends TypedStateMachine<KeysOperation> {
         return switch (operation) {
             case KeysOperation.TakeLock request -> KeyLocks.take(keys, request);
             case KeysOperation.CommitOrdinary commit -> OrdinaryCommit.apply(keys, commit);
-            case KeysOperation.RollBack(var transaction) -> {
-                KeyLocks.release(keys, transaction);
+            case KeysOperation.RollBack(var transaction, var caller) -> {
+                String user = KeyLocks.releaseFor(keys, transaction, caller);
                 Percolator.rollBackPrimary(keys, transaction);
-                yield KeyOutcomes.rollBack(keys, transaction);
+                yield KeyOutcomes.rollBack(keys, transaction, user);
             }
             case KeysOperation.NextTimestamp() -> {
                 RangeMoves.home(keys);
@@ -87,9 +87,10 @@ public final class KeysModule extends TypedStateMachine<KeysOperation> {
                         ReadSet.NONE,
                         Stream.of(request.name().key()));
             case KeysOperation.CommitOrdinary commit ->
-                KeysPermissions.of(
-                        false, commit.reads(), Stream.concat(commit.puts().stream(), commit.deletes().stream()));
-            case KeysOperation.RollBack _ -> List.of();
+                Stream.concat(KeysPermissions.of(
+                        false, commit.reads(), Stream.concat(commit.puts().stream(), commit.deletes().stream())).stream(),
+                        KeysPermissions.toDecide(keys, commit.transaction()).stream()).toList();
+            case KeysOperation.RollBack rollBack -> KeysPermissions.toDecide(keys, rollBack.transaction());
             case KeysOperation.CommitInOneStep commit ->
                 KeysPermissions.of(
                         true, commit.reads(), commit.writes().stream().map(ShardWrite::key));

@@ -5,6 +5,7 @@ import io.althing.store.data.Bytes;
 import java.util.List;
 
 /// The operations of transactions over keys. keys.proto and shards.proto describe them.
+/// A `user` is the caller, or [KeyOutcomes#ANYONE] if there is none.
 
 public sealed interface KeysOperation {
     record TakeLock(TxId transaction, KeyName name, String user, String label) implements KeysOperation, Validated {
@@ -21,17 +22,17 @@ public sealed interface KeysOperation {
     }
 
     /// The first command of a batch whose other commands write the ordinary keys.
-    record CommitOrdinary(TxId transaction, long snapshot, ReadSet reads, List<Bytes> puts, List<Bytes> deletes)
+    record CommitOrdinary(TxId transaction, String user, long snapshot, ReadSet reads, List<Bytes> puts, List<Bytes> deletes)
             implements KeysOperation {}
 
-    record RollBack(TxId transaction) implements KeysOperation {}
+    record RollBack(TxId transaction, String user) implements KeysOperation {}
 
     record NextTimestamp() implements KeysOperation {}
 
     /// Precedes a read, so that later commits in one step get a greater timestamp.
     record Observe(long timestamp) implements KeysOperation {}
 
-    record CommitInOneStep(TxId transaction, long snapshot, ReadSet reads, List<ShardWrite> writes)
+    record CommitInOneStep(TxId transaction, String user, long snapshot, ReadSet reads, List<ShardWrite> writes)
             implements KeysOperation {}
 
     record Prewrite(TxId transaction, long snapshot, String primaryCluster, List<ShardWrite> writes)

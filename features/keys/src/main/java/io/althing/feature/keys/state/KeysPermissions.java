@@ -1,5 +1,6 @@
 package io.althing.feature.keys.state;
 
+import io.althing.store.module.KeyspaceView;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
@@ -33,6 +34,13 @@ public final class KeysPermissions {
         byte[] joined = Arrays.copyOf(SHARDED.array(), SHARDED.length() + key.length());
         System.arraycopy(key.array(), 0, joined, SHARDED.length(), key.length());
         return Bytes.wrap(joined);
+    }
+
+    /// Returns what a caller needs to end a transaction, because an outcome also decides its prewrites.
+    static List<RangePermission> toDecide(KeyspaceView keys, TxId transaction) {
+        return KeysTables.PREWRITERS.where(transaction).isEmpty(keys)
+                ? List.of()
+                : RangePermission.writing(List.of(PROTOCOL));
     }
 
     static List<RangePermission> of(boolean isSharded, ReadSet reads, Stream<Bytes> written) {

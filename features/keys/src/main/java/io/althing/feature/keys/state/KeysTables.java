@@ -23,7 +23,7 @@ public final class KeysTables {
     public record Queued(KeyName name, long turn, TxId transaction) {}
 
     /// @param dueMillis when the outcome is forgotten
-    public record OutcomeKey(long dueMillis, TxId transaction) implements Timer {}
+    public record OutcomeKey(long dueMillis, TxId transaction, String user) implements Timer {}
 
     /// @param revision of the commit; 0 for a rollback
     public record Ending(long revision) {}

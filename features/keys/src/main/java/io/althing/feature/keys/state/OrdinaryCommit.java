@@ -20,18 +20,19 @@ final class OrdinaryCommit {
     private OrdinaryCommit() {}
 
     static KeysResponse apply(Workspace keys, KeysOperation.CommitOrdinary commit) {
-        KeyOutcomes.requireRunning(keys, commit.transaction());
+        KeyOutcomes.requireRunning(keys, commit.transaction(), commit.user());
         if (commit.snapshot() < 0 || commit.snapshot() > keys.revision()) {
             throw Refusal.Kind.INVALID_ARGUMENT.because(
                     "the snapshot is no revision of this cluster: send that of a read");
         }
         boolean hasLocks = !KeysTables.OPEN.all().isEmpty(keys);
+        boolean ownsLocks = hasLocks && !KeyLocks.isOfOtherUser(keys, commit.transaction(), commit.user());
         for (List<Bytes> written : List.of(commit.puts(), commit.deletes())) {
             for (Bytes key : written) {
                 var name = new KeyName(false, key);
                 if (hasLocks
                         && KeysTables.HOLDERS.get(keys, name) instanceof TxId holder
-                        && !holder.equals(commit.transaction())) {
+                        && !(ownsLocks && holder.equals(commit.transaction()))) {
                     return new KeysResponse.Conflict(name, true);
                 }
                 if (commit.snapshot() != 0 && lastChange(keys, key) > commit.snapshot()) {
@@ -43,10 +44,10 @@ final class OrdinaryCommit {
             return new KeysResponse.Conflict(new KeyName(false, key), false);
         }
         commit.deletes().forEach(key -> KeysTables.DELETIONS.add(keys, rowOf(key)));
-        if (hasLocks) {
+        if (ownsLocks) {
             KeyLocks.release(keys, commit.transaction());
         }
-        return KeyOutcomes.record(keys, commit.transaction(), keys.nextRevision());
+        return KeyOutcomes.record(keys, commit.transaction(), commit.user(), keys.nextRevision());
     }
 
     /// A deleted key leaves nothing behind that apply may read, so for a missing key this returns

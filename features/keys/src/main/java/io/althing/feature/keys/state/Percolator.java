@@ -21,7 +21,7 @@ final class Percolator {
     private Percolator() {}
 
     static KeysResponse commitInOneStep(Workspace keys, KeysOperation.CommitInOneStep commit) {
-        KeyOutcomes.requireRunning(keys, commit.transaction());
+        KeyOutcomes.requireRunning(keys, commit.transaction(), commit.user());
         var obstacle = checkWrites(keys, commit.transaction(), commit.snapshot(), commit.writes());
         obstacle =
                 obstacle == null ? checkReads(keys, commit.transaction(), commit.snapshot(), commit.reads()) : obstacle;
@@ -30,17 +30,17 @@ final class Percolator {
         }
         long timestamp = ShardVersions.clock(keys).timestamp() + 1;
         commit.writes().forEach(write -> ShardVersions.write(keys, write, timestamp));
-        return KeyOutcomes.record(keys, commit.transaction(), timestamp);
+        return KeyOutcomes.record(keys, commit.transaction(), commit.user(), timestamp);
     }
 
     static KeysResponse prewrite(Workspace keys, KeysOperation.Prewrite prewrite) {
         TxId transaction = prewrite.transaction();
-        KeyOutcomes.requireRunning(keys, transaction);
+        KeyOutcomes.requireRunning(keys, transaction, KeyOutcomes.ANYONE);
         if (checkWrites(keys, transaction, prewrite.snapshot(), prewrite.writes()) instanceof KeysResponse obstacle) {
             return obstacle;
         }
         if (!KeysTables.PREWRITERS.where(transaction).isEmpty(keys)) {
-            if (!prewrite.writes().stream().allMatch(write -> KeysTables.PREWRITES.contains(keys, write.key()))) {
+            if (!isRepeated(keys, prewrite)) {
                 throw Refusal.Kind.INVALID_ARGUMENT.because("a transaction sends one prewrite to each cluster");
             }
             return new KeysResponse.Done();
@@ -54,6 +54,16 @@ final class Percolator {
                             transaction, prewrite.snapshot(), prewrite.primaryCluster(), write.value(), expiresMillis));
         }
         return new KeysResponse.Done();
+    }
+
+    /// Returns whether the locks of the transaction were made by this same prewrite.
+    private static boolean isRepeated(KeyspaceView keys, KeysOperation.Prewrite prewrite) {
+        return KeysTables.PREWRITERS.where(prewrite.transaction()).count(keys) == prewrite.writes().size()
+                && prewrite.writes().stream()
+                        .allMatch(write -> KeysTables.PREWRITES.get(keys, write.key()) instanceof KeysTables.Prewritten lock
+                                && lock.snapshot() == prewrite.snapshot()
+                                && lock.primaryCluster().equals(prewrite.primaryCluster())
+                                && Objects.equals(lock.value(), write.value()));
     }
 
     static KeysResponse validate(Workspace keys, KeysOperation.ValidateReads validate) {
@@ -115,12 +125,12 @@ final class Percolator {
     }
 
     static KeysResponse commitPrimary(Workspace keys, TxId transaction, long timestamp) {
-        if (KeyOutcomes.find(keys, transaction) != null || !hasPrimaryLock(keys, transaction)) {
-            return KeyOutcomes.rollBack(keys, transaction);
+        if (KeyOutcomes.find(keys, transaction, KeyOutcomes.ANYONE) != null || !hasPrimaryLock(keys, transaction)) {
+            return KeyOutcomes.rollBack(keys, transaction, KeyOutcomes.ANYONE);
         }
         commitLocks(keys, transaction, timestamp);
         KeysTables.DECISIONS.put(keys, transaction, new KeysTables.Ending(timestamp));
-        return KeyOutcomes.record(keys, transaction, timestamp);
+        return KeyOutcomes.record(keys, transaction, KeyOutcomes.ANYONE, timestamp);
     }
 
     /// Removes the primary lock of a transaction, if this cluster has it.

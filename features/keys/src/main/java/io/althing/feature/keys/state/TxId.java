@@ -4,8 +4,8 @@ import io.althing.platform.encoding.Validated;
 import io.althing.platform.state.Timer;
 import java.util.HexFormat;
 
-/// Identifies a transaction. The random part is a capability: only its client, root and the clients
-/// of sharded keys learn it.
+/// Identifies a transaction. Knowing the id does not allow another user to act on it: see
+/// [KeyOutcomes] and [KeyLocks].
 ///
 /// @param dueMillis the deadline in the cluster's time
 

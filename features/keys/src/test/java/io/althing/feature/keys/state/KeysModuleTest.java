@@ -68,7 +68,7 @@ class KeysModuleTest {
 
     private ModuleResponse commit(TxId transaction, long snapshot, ReadSet reads, String written) {
         return send(new KeysOperation.CommitOrdinary(
-                transaction, snapshot, reads, List.of(Bytes.utf8(written)), List.of()));
+                transaction, "", snapshot, reads, List.of(Bytes.utf8(written)), List.of()));
     }
 
     private static void assertEnded(ModuleResponse response, Ended.State state) {
@@ -132,9 +132,9 @@ class KeysModuleTest {
     void aTransactionEndsOnlyOnce() {
         ModuleResponse committed = commit(FIRST, 0, ReadSet.NONE, "a");
         assertEnded(committed, Ended.State.COMMITTED);
-        assertThat(send(new KeysOperation.RollBack(FIRST))).isEqualTo(committed);
+        assertThat(send(new KeysOperation.RollBack(FIRST, ""))).isEqualTo(committed);
 
-        assertEnded(send(new KeysOperation.RollBack(SECOND)), Ended.State.ROLLED_BACK);
+        assertEnded(send(new KeysOperation.RollBack(SECOND, "")), Ended.State.ROLLED_BACK);
         assertRefused(commit(SECOND, 0, ReadSet.NONE, "b"), KeysReason.ENDED);
     }
 
