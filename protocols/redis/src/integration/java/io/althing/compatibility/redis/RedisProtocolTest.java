@@ -173,6 +173,35 @@ class RedisProtocolTest {
     }
 
     @Test
+    void publishCountsTheSubscribersAlsoInScriptsAndTransactions() throws IOException {
+        one.run("HELLO 3");
+        one.run("SUBSCRIBE counted");
+        one.run("PSUBSCRIBE count*");
+        try (var sender = SharedRedis.connect(0)) {
+            String stores = "local n = redis.call('publish', 'coun' .. 'ted', 'x') redis.call('set', 'n', n) return n";
+            assertThat(sender.call("EVAL", stores, "0")).isEqualTo(":2");
+            assertThat(other.run("GET n")).as("all members apply the same number").isEqualTo("$2");
+            assertThat(sender.call("EVAL", "return redis.call('PUBLISH', 'none', 'x')", "0")).isEqualTo(":0");
+            sender.run("MULTI");
+            sender.run("PUBLISH counted x");
+            sender.call("EVAL", "return redis.call(ARGV[1], 'counter', 'x')", "0", "publish");
+            assertThat(sender.run("EXEC")).isEqualTo("*[:2, :1]");
+        }
+    }
+
+    @Test
+    void aScriptCountsTheSubscribersOfItsChannelAmongMany() throws IOException {
+        for (int i = 0; i < 500; i++) {
+            one.run("SUBSCRIBE many-" + i);
+        }
+        try (var sender = SharedRedis.connect(0)) {
+            String script = "return {redis.call('publish', KEYS[1], 'x'), redis.call('publish', 'many-499', 'x')}";
+            String sha = sender.call("SCRIPT", "LOAD", script).substring(1);
+            assertThat(sender.call("EVALSHA", sha, "1", "many-250")).isEqualTo("*[:1, :1]");
+        }
+    }
+
+    @Test
     void aSubscriberOfResp2MayOnlySubscribeAndPing() throws IOException {
         one.run("SUBSCRIBE a");
         assertThat(one.run("GET k")).startsWith("-ERR Can't execute 'get'");

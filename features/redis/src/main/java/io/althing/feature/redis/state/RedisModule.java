@@ -75,7 +75,7 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
                 return new RedisResult(false, List.of(), database.keys().revision());
             }
         }
-        var execution = new RedisExecution(database, operation.rights());
+        var execution = new RedisExecution(database, operation.rights(), operation.subscribers());
         var replies = new ArrayList<RedisReply>();
         long replyBytes = 0;
         for (var command : operation.commands()) {

@@ -1,5 +1,6 @@
 package io.althing.feature.redis.state;
 
+import io.althing.feature.redis.state.command.SubscriberCount;
 import io.althing.feature.redis.state.command.RedisCommand;
 import io.althing.feature.redis.state.command.RedisCommands;
 import io.althing.feature.redis.state.command.RedisWords;
@@ -14,8 +15,17 @@ public sealed interface RedisOperation {
     /// One command, or the commands of one transaction.
     ///
     /// @param watched nothing is executed if one of these keys has changed
-    record Execute(int database, List<RedisWords> commands, List<Watched> watched, RedisRights rights)
+    /// @param subscribers what `PUBLISH` counts in these commands
+    record Execute(int database, List<RedisWords> commands, List<Watched> watched, RedisRights rights, List<SubscriberCount> subscribers)
             implements RedisOperation, Validated {
+        public Execute(int database, List<RedisWords> commands, List<Watched> watched, RedisRights rights) {
+            this(database, commands, watched, rights, List.of());
+        }
+
+        public Execute withSubscribers(List<SubscriberCount> counts) {
+            return new Execute(database, commands, watched, rights, counts);
+        }
+
         public static Execute of(int database, RedisWords command, RedisRights rights) {
             return new Execute(database, List.of(command), List.of(), rights);
         }

@@ -1,6 +1,7 @@
 package io.althing.protocol.redis.channel;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.command.RedisGlob;
 import io.althing.feature.redis.state.data.RedisTables;
@@ -183,6 +184,30 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         } catch (TooCostly _) {
             return count;
         }
+    }
+
+    int subscribersOf(Interest interest) {
+        return tableOf(interest).getOrDefault(interest.name, Set.of()).size();
+    }
+
+    /// Returns some of the subscribed patterns and channels, the patterns first.
+    List<Interest> interests(int limit) {
+        return Stream.concat(
+                        patterns.keySet().stream().map(name -> new Interest(true, name)),
+                        channels.keySet().stream().map(name -> new Interest(false, name)))
+                .limit(limit)
+                .toList();
+    }
+
+    public boolean isEmpty() {
+        return channels.isEmpty() && patterns.isEmpty();
+    }
+
+    /// Adds to an operation the subscribers at this member that its `PUBLISH` commands should count.
+    public RedisOperation.Execute withSubscribers(RedisOperation.Execute operation) {
+        return isEmpty()
+                ? operation
+                : operation.withSubscribers(SubscriberCounts.of(operation.commands(), this, context.member().store()));
     }
 
     public int channelCount() {

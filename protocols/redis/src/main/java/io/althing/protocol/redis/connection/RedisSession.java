@@ -1,5 +1,6 @@
 package io.althing.protocol.redis.connection;
 
+import io.althing.protocol.redis.channel.SubscriberCounts;
 import static io.althing.feature.redis.state.command.RedisReplies.OK;
 import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisReplies.bulk;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class RedisSession {
     /// The memory of a word besides its bytes.
     private static final int WORD_BYTES = 32;
+
+    /// The commands whose operations can carry [SubscriberCounts].
+    private static final Set<String> COUNTING = Set.of("eval", "evalsha", "exec");
 
     /// What a subscriber may send with RESP2, in which it could not tell other replies from
     /// messages.
@@ -130,7 +134,9 @@ final class RedisSession {
 
     /// Returns about how large the operation of a command is.
     long plannedBytes(RedisWords words) {
+        boolean mayCountSubscribers = !environment.hub.isEmpty() && COUNTING.contains(words.name());
         return sizeOf(words)
+                + (mayCountSubscribers ? SubscriberCounts.BYTES_MAX : 0)
                 + (long) WORD_BYTES * 2 * rights.ranges().size()
                 + (words.name().equals("exec") ? transaction.sizeBytes() : 0);
     }
@@ -183,6 +189,9 @@ final class RedisSession {
                         result -> result.replies().getFirst() instanceof RedisReply.Failure failure
                                 ? failure
                                 : integer(environment.hub.receiversOf(words.get(1))));
+            case "eval", "evalsha" -> new PlannedReply.Awaited(
+                    environment.hub.withSubscribers(RedisOperation.Execute.of(database, words, rights())),
+                    result -> result.replies().getFirst());
             default -> awaited(words, result -> result.replies().getFirst());
         };
     }

@@ -111,8 +111,8 @@ final class RedisTransaction {
             planned = new PlannedReply.Known(RedisReplies.NULL_ARRAY);
         } else {
             planned = new PlannedReply.Awaited(
-                    new RedisOperation.Execute(
-                            session.database, List.copyOf(commands), List.copyOf(watched), session.rights()),
+                    session.environment.hub.withSubscribers(new RedisOperation.Execute(
+                            session.database, List.copyOf(commands), List.copyOf(watched), session.rights())),
                     result -> result.isExecuted() ? new RedisReply.Array(result.replies()) : RedisReplies.NULL_ARRAY);
         }
         reset();

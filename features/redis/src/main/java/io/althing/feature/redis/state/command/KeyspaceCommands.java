@@ -72,13 +72,18 @@ final class KeyspaceCommands {
         return OK;
     }
 
-    /// No member knows the subscribers of the others, so the state machine reports none.
     private static RedisReply publish(RedisExecution run, RedisWords words) {
         if (!run.rights.allows(RedisRights.CHANNELS, words.get(1), true)) {
             throw RedisExecution.denied("a channel", "WRITE", RedisRights.CHANNELS + "NAME");
         }
         run.database.publish(words.get(1), words.get(2));
-        return integer(0);
+        run.step(run.subscribers.size());
+        return integer(run.subscribers.stream()
+                .filter(each -> each.isPattern()
+                        ? RedisGlob.matches(each.name(), words.get(1), run::step)
+                        : each.name().equals(words.get(1)))
+                .mapToLong(SubscriberCount::count)
+                .sum());
     }
 
     /// Returns whether the key has existed.

@@ -19,9 +19,11 @@ public final class RedisExecution {
 
     final RedisDatabase database;
     final RedisRights rights;
+    final List<SubscriberCount> subscribers;
     boolean isInScript;
 
-    public RedisExecution(RedisDatabase database, RedisRights rights) {
+    public RedisExecution(RedisDatabase database, RedisRights rights, List<SubscriberCount> subscribers) {
+        this.subscribers = subscribers;
         this.database = database;
         this.rights = rights;
     }
