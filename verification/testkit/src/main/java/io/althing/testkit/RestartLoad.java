@@ -69,7 +69,7 @@ public final class RestartLoad {
             isOver.set(true);
             sender.join(LIMIT);
         }
-        System.out.println("restart under load: " + this);
+        System.getLogger(RestartLoad.class.getName()).log(System.Logger.Level.INFO, "restart under load: {0}", this);
         return this;
     }
 
