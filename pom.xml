@@ -1001,8 +1001,19 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <!-- A short list as errors, the rest off; widen it when a check has earned its place. -->
-                    <arg>-Xplugin:ErrorProne -XepDisableAllChecks -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingCasesInEnumSwitch:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:ReferenceEquality:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:IntLongMath:ERROR -Xep:EqualsHashCode:ERROR -Xep:ArrayEquals:ERROR -Xep:ArrayHashCode:ERROR -Xep:ArrayToString:ERROR -Xep:SelfAssignment:ERROR -Xep:ReturnValueIgnored:ERROR -Xep:Finally:ERROR -Xep:NonAtomicVolatileUpdate:ERROR</arg>
+                    <!-- All default checks of Error Prone run, and -Werror makes their warnings errors. These are off:
+                         ArrayRecordComponent  records carry payloads as arrays, to avoid copies
+                         BadInstanceof         `find() instanceof Lease lease` is how we test for null and bind a name
+                         EnumOrdinal           ordinals are the codes of enums on disk and on the wire
+                         JdkObsolete           it takes each method reference to a SortedMap or SortedSet for obsolete
+                         MissingSummary        we leave out a summary that would only repeat the name
+                         NonApiType            a TreeMap parameter shows that replicated code iterates in a fixed order
+                         OperatorPrecedence    it demands parentheses in `a || b && c`
+                         StringSplitter        it demands Guava -->
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.*
+                      -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true
+                      -Xep:ArrayRecordComponent:OFF -Xep:BadInstanceof:OFF -Xep:EnumOrdinal:OFF -Xep:JdkObsolete:OFF
+                      -Xep:MissingSummary:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:StringSplitter:OFF</arg>
                   </compilerArgs>
                   <annotationProcessorPaths>
                     <path>
