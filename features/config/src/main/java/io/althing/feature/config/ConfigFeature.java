@@ -29,7 +29,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Configuration with drafts, releases, canaries and secrets.
+/// The feature that stores configuration files with drafts, releases, canaries and secrets.
 public final class ConfigFeature implements Feature {
     private static final ProtocolSetting<String> SECRET_KEYS = ProtocolSetting.text(
             "secret-keys",
@@ -86,7 +86,6 @@ public final class ConfigFeature implements Feature {
 
     private record Running(ProtocolContext context, ConfigAccess access, ConfigsService configs)
             implements RunningFeature {
-        /// All methods need the caller's address, because canaries are chosen by it.
         @Override
         public List<BindableService> nativeServices() {
             return List.of(configs);

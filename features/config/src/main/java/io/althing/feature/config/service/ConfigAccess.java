@@ -33,11 +33,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
-/// Reads, changes and follows the configuration on behalf of callers. Any thread; no method blocks.
+/// Reads, changes and watches the configuration on behalf of callers, and checks their permissions.
+/// Thread-safe; no method blocks, except for [#totals].
 ///
-/// A future that fails has a [RequestException]. Its code is the kind of the error, its text
-/// says what to do, and its reason for programs is a [ConfigRefusal]. Protocols without gRPC
-/// translate it.
+/// Futures fail with a [RequestException]. Its kind classifies the error, and its message says what
+/// to do. Its machine-readable reason, if it has one, is usually the name of a [ConfigRefusal].
+/// Each protocol translates the exception into its own errors.
 public final class ConfigAccess {
     private final StateAccess<ConfigRequest> state;
     private final Secrets secrets;
@@ -50,21 +51,23 @@ public final class ConfigAccess {
         this.writes = new ConfigWrites(state, secrets, context);
     }
 
-    /// Reads what a client gets. While the cluster has no leader, this member responds with its own
-    /// state if that is not older than what the client knows. Secrets are in the clear if the
-    /// caller may read them.
+    /// Reads the configuration that a client receives for a namespace. Secrets are decrypted if the
+    /// caller may read them. While the cluster has no leader, this member responds from its own
+    /// state, provided that this state is not older than `knownRevision`.
     ///
-    /// @param knownRevision the greatest [EffectiveConfig#revision] that the client has; 0 for none
-    /// @return fails with `NOT_FOUND` if the namespace has no file
+    /// @param knownRevision the highest [EffectiveConfig#revision] that the client has; 0 if it has
+    ///     none
+    /// @return a future that fails with `NOT_FOUND` if the namespace has no file
     public CompletableFuture<EffectiveConfig> read(
             Caller caller, NamespaceId namespace, ConfigClient client, long knownRevision) {
         return read(caller, _ -> new Target(namespace, client), knownRevision, (_, config) -> config);
     }
 
-    /// Does the same for a protocol whose names depend on which namespaces exist.
+    /// Reads the configuration that a client receives, for a protocol that must first look up which
+    /// namespace a request means.
     ///
-    /// @param target finds the namespace and the client, in the state that is then read
-    /// @param response makes the result of what the client gets
+    /// @param target determines the namespace and the client, from the same state that is then read
+    /// @param response builds the result from the target and its configuration
     public <T> CompletableFuture<T> read(
             Caller caller,
             Function<ConfigReader, Target> target,
@@ -78,12 +81,14 @@ public final class ConfigAccess {
         });
     }
 
-    /// Which client reads which namespace.
+    /// The namespace to read, and the client for which it is read.
     public record Target(NamespaceId namespace, ConfigClient client) {}
 
-    /// Reads what a client gets after its [#subscribe] has called back. This member has the change,
-    /// so it does not ask the leader; a later change calls back again. Only for clients that have
-    /// had a response of [#read] from this member: its state is not older than theirs.
+    /// Reads a client's configuration after [#subscribe] has reported a change. This member already
+    /// has that change, so it does not contact the leader. Any later change is reported again.
+    ///
+    /// Use this only for a client that has had a response of [#read] from this member. Only then is
+    /// this member's state certainly not older than the client's.
     public CompletableFuture<EffectiveConfig> readChanged(Caller caller, NamespaceId namespace, ConfigClient client) {
         return state.read(
                 caller,
@@ -101,8 +106,10 @@ public final class ConfigAccess {
         return config.map(release -> decrypt(caller, reader, release));
     }
 
-    /// A file can come from the cluster of the client's zone, or from the default one. The caller must be allowed to
-    /// read its namespace there, too. What is inherited from a default cluster was shared on purpose.
+    /// Checks the caller's permission for a file that comes from another cluster than the requested
+    /// one, which is the cluster of the client's zone or the default cluster. The caller must be
+    /// allowed to read the requested namespace in that cluster too. The exception is a file that is
+    /// inherited from another namespace in the default cluster, because that was shared on purpose.
     private void requireCluster(Caller caller, NamespaceId asked, NamespaceId source) {
         NamespaceId own = asked.inCluster(source.cluster());
         boolean isShared = !source.equals(own) && source.cluster().equals(NamespaceId.DEFAULT);
@@ -116,7 +123,8 @@ public final class ConfigAccess {
         return lookups.get(reader, namespace, client);
     }
 
-    /// For callers that may not read the secrets, they stay encrypted.
+    /// Returns the release with its secrets decrypted. If the caller may not read the secrets,
+    /// returns the release unchanged.
     private Release decrypt(Caller caller, ConfigReader reader, Release release) {
         var id = release.namespace();
         String text = release.file().text();
@@ -130,17 +138,17 @@ public final class ConfigAccess {
         }
     }
 
-    /// Reads drafts, settings, histories and so on, linearizably.
+    /// Performs a linearizable read of one namespace's draft, settings, history or other details.
     ///
-    /// @param permission that the caller needs to read the namespace
-    /// @param read may throw a [RequestException]
+    /// @param permission the permission that the caller needs for the namespace
+    /// @param read reads the data; it may throw a [RequestException]
     public <T> CompletableFuture<T> query(
             Caller caller, ConfigPermission permission, NamespaceId namespace, Function<ConfigReader, T> read) {
         return state.read(caller, ReadPermission.of(permission.key(namespace)), read.compose(ConfigReader::new));
     }
 
-    /// Reads several namespaces, linearizably, for a caller that has logged in. The result must
-    /// leave out what [#mayRead] refuses.
+    /// Performs a linearizable read of several namespaces. It checks only that the caller has
+    /// logged in, so `read` must omit everything for which [#mayRead] returns false.
     public <T> CompletableFuture<T> list(Caller caller, Function<ConfigReader, T> read) {
         return state.read(caller, ReadPermission.ANY_USER, read.compose(ConfigReader::new));
     }
@@ -150,7 +158,9 @@ public final class ConfigAccess {
         return state.mayRead(caller, ReadPermission.of(permission.key(namespace)));
     }
 
-    /// @throws RequestException unless a caller has the permission to release a namespace now
+    /// Checks that the caller may release the namespace now.
+    ///
+    /// @throws RequestException if the caller lacks the permission
     public void requireRelease(Caller caller, NamespaceId namespace) {
         state.require(caller, ReadPermission.toWrite(ConfigPermission.RELEASES.key(namespace)));
     }
@@ -160,29 +170,33 @@ public final class ConfigAccess {
         return state.readNow(keys -> new ConfigReader(keys).totals());
     }
 
-    /// Changes the configuration: all operations in one revision, or none.
+    /// Changes the configuration. Either all operations take effect in one revision, or none does.
     ///
-    /// Encrypts the marked secrets (see [Secrets]) before the request leaves this member, and those
-    /// that the caller has read in the clear and sends back. Checks files with the JSON Schema of
-    /// their namespace; `checkedSettings` of the operations can be 0.
+    /// Before the request leaves this member, the marked secrets in its files are encrypted (see
+    /// [Secrets]). So are secrets that the caller has read as plain text and now sends back. Files
+    /// are also validated against the JSON Schema of their namespace, so the caller can leave
+    /// `checkedSettings` in the operations at 0.
     ///
-    /// @param reason for people
-    /// @return the revision of the change and of its releases
-    /// @throws IllegalArgumentException if the reason or a part of an operation is beyond its limits
+    /// @param reason a text for people that says why the change is made
+    /// @return the revision of the change, which also identifies its releases
+    /// @throws IllegalArgumentException if the reason or a part of an operation exceeds its limits
     public CompletableFuture<Long> write(Caller caller, String reason, ConfigOperation... operations) {
         return write(caller, reason, 0, List.of(operations));
     }
 
-    /// Does the same for a request that the client may repeat.
+    /// Changes the configuration like the other `write` method, for a request that the client may
+    /// retry.
     ///
-    /// @param number see [ConfigRequest]
+    /// @param number a random number that identifies the request across retries: see
+    ///     [ConfigRequest]
     public CompletableFuture<Long> write(
             Caller caller, String reason, long number, List<? extends ConfigOperation> operations) {
         String user = Objects.requireNonNullElse(caller.user(), "");
         return writes.write(caller, new ConfigRequest(user, reason, number, List.copyOf(operations)));
     }
 
-    /// Returns why a file is not well-formed, or an empty text, to a caller that may release it.
+    /// Checks the syntax of a file. The result describes the problem, or is empty if the file is
+    /// well-formed. The caller needs the permission to release the namespace.
     ///
     /// @throws IllegalArgumentException if the file is too long
     public CompletableFuture<String> check(Caller caller, NamespaceId namespace, NamespaceFile file) {
@@ -190,13 +204,14 @@ public final class ConfigAccess {
         return writes.check(caller, namespace, file);
     }
 
-    /// Follows a namespace for a client, until the result is closed.
+    /// Watches a namespace for a client until the returned subscription is closed.
     ///
-    /// @param knownRevision calls back at once if there is a later one; 0 for none
-    /// @param changed receives the revision of each change that may concern the client, the last
-    ///     one if there were several. Must not block
-    /// @param onEnd is called if the caller loses its permission or the member stops, possibly during
-    ///     this call
+    /// @param knownRevision the revision that the client has, or 0; if there is a later change
+    ///     already, `changed` is called at once
+    /// @param changed receives the revision of each change that may affect the client. Of several
+    ///     changes in quick succession, it may receive only the last. It must not block
+    /// @param onEnd is called if the caller loses its permission or the member stops; this can
+    ///     happen before this method returns
     public Subscription subscribe(
             Caller caller,
             NamespaceId namespace,

@@ -27,8 +27,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/// Sends changes of the configuration to the cluster. Files with secrets or a JSON Schema are
-/// prepared with this member's state; if that turns out to be old, it waits for the newest one.
+/// Prepares changes of the configuration and sends them to the cluster. Secrets are encrypted, and
+/// files are validated against their JSON Schema, using this member's own state. If that state
+/// turns out to be outdated, the member waits for the latest state and prepares the change again.
 final class ConfigWrites {
     private static final int ATTEMPTS = 4;
     private static final int THREADS = 2;
@@ -36,8 +37,9 @@ final class ConfigWrites {
     @Limit(of = "changes and files that wait for their check at one member", beyond = "try later")
     private static final int WAITING_MAX = 20_000;
 
-    /// Schemas and master keys can take long, so they stay off the threads that read for all features. All
-    /// protocols share the threads, as each check can take much memory.
+    /// The work queue for checking and encrypting files. Schemas and master keys can be slow, so
+    /// this work stays off the threads that serve the reads of all features. All protocols share
+    /// this queue, because each check can take much memory.
     private record Checks(ReadQueue queue) {
         Checks(ProtocolContext context) {
             this(context.newRequestQueue("config-checks", THREADS, WAITING_MAX));
@@ -56,19 +58,19 @@ final class ConfigWrites {
         this.preparer = new OperationPreparer(secrets);
     }
 
-    /// Does what [ConfigAccess#write] describes.
+    /// Implements [ConfigAccess#write].
     CompletableFuture<Long> write(Caller caller, ConfigRequest request) {
         var command = ConfigModule.MACHINE.command(caller, request);
         if (request.operations().stream().noneMatch(OperationPreparer::concerns)) {
             return send(caller, request);
         }
-        // A caller that may not write must not get a data key, or a check with the schema.
+        // Check the permission first: an unauthorized caller must not cause a new data key or a schema check.
         ReadPermission mayWrite = (authorizer, _) -> authorizer.check(command);
         var files = request.operations().stream().map(OperationPreparer::file).filter(Objects::nonNull);
         return attempt(caller, mayWrite, request, bytesOf(files), 1);
     }
 
-    /// Does what [ConfigAccess#check] describes.
+    /// Implements [ConfigAccess#check].
     CompletableFuture<String> check(Caller caller, NamespaceId namespace, NamespaceFile file) {
         var mayRelease = ReadPermission.toWrite(ConfigPermission.RELEASES.key(namespace));
         long bytes = bytesOf(Stream.of(file));
@@ -76,7 +78,8 @@ final class ConfigWrites {
                 .thenCompose(_ -> checks.submit(caller, bytes, () -> SyntaxCheck.problem(file)));
     }
 
-    /// Estimates the memory of a waiting request, with its encoded copy. Only gRPC tells the size of all of it.
+    /// Estimates the memory that a queued request takes, including its encoded copy. The size of
+    /// the whole request is known only for gRPC calls; otherwise only the files are counted.
     private static long bytesOf(Stream<NamespaceFile> files) {
         long characters = files.mapToLong(file -> file.text().length()).sum();
         return 2 * Math.max(characters, CallMemory.current().requestBytes());
@@ -100,7 +103,9 @@ final class ConfigWrites {
                 .thenCompose(next -> next);
     }
 
-    /// Starts the next step: the write, or that of the data keys which it needs.
+    /// Prepares the request and sends it. If a namespace needs a data key that it does not have
+    /// yet, this method stores the key instead, and fails with `NOT_CHECKED` so that the request is
+    /// retried.
     private CompletableFuture<Long> prepare(ConfigReader reader, Caller caller, ConfigRequest request) {
         request.operations().forEach(preparer::checkMarks);
         var operations = new KnownSecrets(
@@ -115,7 +120,7 @@ final class ConfigWrites {
         var addKeys =
                 ConfigRequest.ofMember(withoutKey.stream().map(this::firstKey).toList());
         return send(ControllerContext.MEMBER, addKeys).handle((_, error) -> {
-            // Another member may add one at the same time. Either way there is one then.
+            // `CHANGED` means that another member added a key at the same time. Either way, a key exists now.
             if (error != null && !RequestErrors.hasReason(error, ConfigRefusal.CHANGED)) {
                 throw RequestErrors.of(error);
             }

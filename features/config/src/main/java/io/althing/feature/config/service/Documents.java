@@ -16,8 +16,10 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
-/// Measures a client's YAML or JSON before anything is made of it. Its size is that of all its values, each with its
-/// whole path: an alias, or a long name above many values, lets a short text stand for any amount.
+/// Limits the size and depth of a client's YAML or JSON document before it is processed. The size
+/// counts every value together with its full path, and with aliases expanded. The length of the
+/// text is no sufficient limit: aliases, or a long key above many values, let a short text expand
+/// to any size.
 public final class Documents {
     @Limit(of = "nesting of a YAML or JSON file that is checked or flattened")
     static final int DEPTH_MAX = 100;
@@ -27,27 +29,29 @@ public final class Documents {
 
     private static final int TEXT_LENGTH_MIN = 16 << 10;
 
-    /// About the memory that a value takes besides its characters, in characters.
+    /// The approximate memory overhead of one value, in characters.
     private static final int VALUE_SIZE = 50;
 
     private static final int STEPS_PER_CHARACTER = 3;
 
-    /// Arithmetic with longer numbers or greater exponents takes too long.
+    /// The maximum number of digits, and the maximum exponent, of a number. Arithmetic with larger
+    /// numbers takes too long.
     private static final int NUMBER_LENGTH_MAX = 400;
 
     private final Steps steps;
     private long left;
 
-    /// @param text of the file
+    /// @param text the text of the file, whose length determines the allowed size
     public Documents(String text, Steps steps) {
         this.steps = steps;
         this.left = (long) GROWTH_MAX * (text.length() + TEXT_LENGTH_MIN);
     }
 
-    /// Returns the root of a YAML document, whose aliases are safe to follow; empty if there is none.
+    /// Parses a YAML document and returns its root, or empty if the text has no document. The size
+    /// has been checked with aliases expanded, so the caller can follow them safely.
     ///
-    /// @throws ProgramException if it is too large or too deep
-    /// @throws org.snakeyaml.engine.v2.exceptions.YamlEngineException if it is malformed
+    /// @throws ProgramException if the document is too large or too deeply nested
+    /// @throws org.snakeyaml.engine.v2.exceptions.YamlEngineException if the document is malformed
     public static Optional<Node> yaml(String text, LoadSettings settings, Steps steps) {
         try {
             Optional<Node> root = LimitedParser.composer(text, settings).getSingleNode();
@@ -77,9 +81,9 @@ public final class Documents {
         }
     }
 
-    /// Returns a tree of JSON after measuring it.
+    /// Checks the size and depth of a JSON tree, and returns the same tree.
     ///
-    /// @throws ProgramException if it is too large or too deep
+    /// @throws ProgramException if the tree is too large or too deeply nested
     JsonElement measured(JsonElement root) {
         measure(root, 0, 0);
         return root;

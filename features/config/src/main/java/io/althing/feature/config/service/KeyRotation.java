@@ -17,8 +17,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Follows a change of the master key: encrypts the data keys of each namespace with the new one, and
-/// adds a data key for its next secrets. The old ones stay, so that the history is readable.
+/// Rotates the data keys of all namespaces after the master key has changed. It re-encrypts each
+/// data key with the new master key, and adds a new data key for future secrets. The old data keys
+/// are kept, so that the secrets in old releases stay readable.
 public final class KeyRotation implements Controller {
     private static final System.Logger LOG = System.getLogger(KeyRotation.class.getName());
     private static final int NAMESPACES_PER_PASS = 100;
@@ -26,7 +27,7 @@ public final class KeyRotation implements Controller {
     private final ControllerContext context;
     private final Secrets secrets;
 
-    /// The namespace after which the next pass continues; null to begin again.
+    /// The namespace after which the next pass continues; null to start from the beginning.
     private @Nullable NamespaceId last;
 
     private int rotated;
@@ -75,7 +76,8 @@ public final class KeyRotation implements Controller {
                                 .thenRun(() -> rotated++));
     }
 
-    /// Returns what to write for a namespace; nothing if all is done. May block.
+    /// Returns the operations that rotate a namespace's keys, or an empty list if they all use the
+    /// current master key. May block.
     private List<ConfigOperation> operations(NamespaceId namespace, List<DataKey> keys) throws IOException {
         String masterKey = secrets.masterKeys().current();
         var operations = new ArrayList<ConfigOperation>();
@@ -86,7 +88,7 @@ public final class KeyRotation implements Controller {
         }
         if (!operations.isEmpty()) {
             long number = keys.getLast().number() + 1;
-            // Refuses all of them if another member was faster.
+            // If another member has added this key first, this operation fails, and with it the whole request.
             operations.add(new ConfigOperation.PutDataKey(namespace, secrets.newKey(number), 0));
         }
         return operations;

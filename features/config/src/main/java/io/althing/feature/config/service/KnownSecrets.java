@@ -18,13 +18,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Encrypts the secrets of a namespace in files that were read in the clear and are sent back, as
-/// programs with clients of Nacos do: they know no encrypted secrets.
+/// Encrypts secrets again in a file that a client has read as plain text and now writes back.
+/// Programs that use Nacos clients do this, because they know nothing about encrypted secrets.
 ///
-/// @param mayRead whether the caller may read the secrets of a namespace in the clear. For others
-///     the result would tell whether they have guessed a secret
+/// @param mayRead tests whether the caller may read a namespace's secrets as plain text. Other
+///     callers are not helped in this way, because the result would tell them whether they have
+///     guessed a secret
 record KnownSecrets(Secrets secrets, ConfigReader reader, Predicate<NamespaceId> mayRead) {
-    /// A shorter text may be a common word: it is a secret only behind the same beginning of a line.
+    /// The length from which a secret is recognized anywhere in a file. A shorter secret may be a
+    /// common word, so it is recognized only after the same text that preceded it in its original
+    /// line.
     private static final int UNIQUE_LENGTH = 8;
 
     /// A file that the client may have read.
@@ -77,7 +80,7 @@ record KnownSecrets(Secrets secrets, ConfigReader reader, Predicate<NamespaceId>
     private String hide(String text, NamespaceId id, Source source) throws IOException {
         boolean isProperties = source.file().format() == FileFormat.PROPERTIES;
         boolean isInherited = !source.namespace().equals(id);
-        // Inherited items arrive at clients in this form.
+        // Clients receive inherited items in this normalized form.
         String stored = isProperties && isInherited
                 ? PropertiesText.text(PropertiesText.parse(source.file().text()))
                 : source.file().text();
@@ -92,7 +95,7 @@ record KnownSecrets(Secrets secrets, ConfigReader reader, Predicate<NamespaceId>
                 String start =
                         stored.substring(stored.lastIndexOf('\n', at) + 1, at).stripLeading();
                 for (String clear : isProperties ? forms(secret.getValue()) : List.of(secret.getValue())) {
-                    // An encrypted secret can be read only in its own namespace, and has one form.
+                    // The stored ciphertext can be reused only in its own namespace and for exactly the same text.
                     boolean isSame = !isInherited && clear.equals(secret.getValue());
                     result = hide(result, start, clear, isSame ? secret.getKey() : Secrets.clear(clear));
                 }
@@ -101,7 +104,8 @@ record KnownSecrets(Secrets secrets, ConfigReader reader, Predicate<NamespaceId>
         return result;
     }
 
-    /// A text of a properties file as it was written, and with the fewest escapes.
+    /// Returns the forms in which a value of a properties file may come back: as it was written,
+    /// and with only the necessary escapes.
     private static List<String> forms(String written) {
         var forms = new ArrayList<String>(List.of(written));
         var item = new TreeMap<>(PropertiesText.parse("=" + written));
@@ -117,7 +121,8 @@ record KnownSecrets(Secrets secrets, ConfigReader reader, Predicate<NamespaceId>
         return result.equals(text) && clear.length() >= UNIQUE_LENGTH ? replace(text, "", clear, hidden) : result;
     }
 
-    /// Replaces a secret where it is behind this text, and no part of a longer word.
+    /// Replaces `clear` by `hidden` wherever it follows `start`, is not part of a longer word, and
+    /// is not already inside a secret.
     private static String replace(String text, String start, String clear, String hidden) {
         String known = start + clear;
         var marked = Secrets.positions(text);

@@ -12,8 +12,9 @@ import org.snakeyaml.engine.v2.parser.Parser;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
-/// Counts the nodes of YAML while its tree is built. A character of the text can be a node, which takes
-/// hundreds of bytes, so the finished tree of one file could fill the heap.
+/// A YAML parser that limits the number and depth of nodes while the tree is being built. Checking
+/// afterwards would be too late: one character of the text can become a node of hundreds of bytes,
+/// so the tree of one file could fill the heap.
 final class LimitedParser implements Parser {
     @Limit(of = "keys and values of YAML that is checked, and of YAML or JSON that is flattened")
     private static final int NODES_MAX = 150_000;
@@ -26,7 +27,8 @@ final class LimitedParser implements Parser {
         this.parser = parser;
     }
 
-    /// Returns the documents of a text. Reading them throws a [ProgramException] at a limit.
+    /// Returns a composer for the documents in a text. It throws a [ProgramException] when a limit
+    /// is exceeded.
     static Composer composer(String text, LoadSettings settings) {
         return new Composer(settings, new LimitedParser(new ParserImpl(settings, new StreamReader(settings, text))));
     }

@@ -8,12 +8,13 @@ import io.althing.feature.config.state.model.NamespaceId;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The lookups at the latest revision of the store: after a release, all clients of a namespace
-/// need the same one. It has no files, and nothing that depends on permissions or canaries.
+/// Caches the results of [ConfigReader#lookup] for the latest revision of the store, because after
+/// a release all clients of a namespace need the same lookup. The cache contains no files, and
+/// nothing that depends on permissions or canaries.
 ///
-/// Its lock guards the fields, and is not held while the store is read.
+/// Thread-safe: this object's lock guards the fields, and is not held while the store is read.
 final class LookupCache {
-    /// Further lookups at the same revision are not kept.
+    /// The maximum number of cached lookups. Further lookups at the same revision are not cached.
     static final int LOOKUPS_MAX = 256;
 
     private record Key(NamespaceId namespace, String zone) {}
@@ -24,9 +25,10 @@ final class LookupCache {
     @GuardedBy("this")
     private long storeRevision;
 
-    /// Returns what [ConfigReader#lookup] of this reader returns.
+    /// Returns the result of [ConfigReader#lookup] for the client's zone, from the cache if
+    /// possible.
     ConfigLookup get(ConfigReader reader, NamespaceId namespace, ConfigClient client) {
-        // Other zones have no effect, and can have any length.
+        // A zone that is not a valid name has no effect, and could be of any length.
         var key = new Key(namespace, NamespaceId.isName(client.zone()) ? client.zone() : "");
         synchronized (this) {
             var kept = reader.storeRevision() == storeRevision ? lookups.get(key) : null;

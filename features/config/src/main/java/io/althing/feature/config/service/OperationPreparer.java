@@ -23,7 +23,7 @@ final class OperationPreparer {
         this.secrets = secrets;
     }
 
-    /// Whether an operation has something to prepare.
+    /// Returns whether the operation may need to be prepared.
     static boolean concerns(ConfigOperation operation) {
         return operation instanceof ConfigOperation.ReleaseDraft
                 || operation instanceof ConfigOperation.PutSettings
@@ -39,7 +39,7 @@ final class OperationPreparer {
         };
     }
 
-    /// Returns the operation with another file.
+    /// Returns a copy of the operation with its file replaced by `other`.
     static ConfigOperation withFile(ConfigOperation operation, NamespaceFile other) {
         return switch (operation) {
             case ConfigOperation.Publish(var id, var _, var ifRelease, var checked) ->
@@ -59,10 +59,10 @@ final class OperationPreparer {
         };
     }
 
-    /// Refuses files whose author expects an encryption that cannot happen.
+    /// Rejects a file that has a secret which would not be encrypted as its author expects.
     ///
-    /// @throws io.althing.platform.state.RefusalException if a mark is mistyped, or the member has no
-    ///     master keys at all
+    /// @throws io.althing.platform.state.RefusalException if the mark of a secret is mistyped, or
+    ///     if the file has a secret and the member has no master keys
     void checkMarks(ConfigOperation operation) {
         var file = file(operation);
         if (file == null) {
@@ -81,14 +81,15 @@ final class OperationPreparer {
         }
     }
 
-    /// The namespaces that get a secret and have no key for it.
+    /// Returns the namespaces for which the operations contain a plain-text secret, and which have
+    /// no data key yet.
     static List<NamespaceId> withoutKey(ConfigReader reader, List<ConfigOperation> operations) {
         return operations.stream()
                 .filter(operation -> {
                     var file = file(operation);
                     return file != null && Secrets.hasClear(file.text());
                 })
-                // Clusters share the keys.
+                // All clusters of a namespace share its data keys.
                 .map(operation -> namespace(operation).inCluster(NamespaceId.DEFAULT))
                 .distinct()
                 .filter(id -> reader.dataKeys(id).isEmpty())
@@ -104,7 +105,9 @@ final class OperationPreparer {
         };
     }
 
-    /// @throws io.althing.platform.state.RefusalException if a file is refused
+    /// Returns the operations with their secrets encrypted and their files validated.
+    ///
+    /// @throws io.althing.platform.state.RefusalException if a file is rejected
     List<ConfigOperation> prepare(ConfigReader reader, List<ConfigOperation> operations) {
         var prepared = new ArrayList<ConfigOperation>(operations.size());
         for (ConfigOperation operation : operations) {
@@ -131,7 +134,8 @@ final class OperationPreparer {
                         }
                         case ConfigOperation.ReleaseDraft(var id, var revision, var atMillis, var _) -> {
                             var draft = reader.draft(id);
-                            // The state machine refuses another revision.
+                            // If the draft has changed, skip the check: the state machine will reject the
+                            // operation.
                             long checked =
                                     draft == null || draft.revision() != revision ? 0 : check(reader, id, draft.file());
                             yield new ConfigOperation.ReleaseDraft(id, revision, atMillis, checked);
@@ -157,10 +161,10 @@ final class OperationPreparer {
         var keys = reader.dataKeys(id);
         try {
             if (hasClear && file.format() == FileFormat.PROPERTIES) {
-                // The state machine cannot check what is encrypted.
+                // Check the syntax now, because the state machine cannot check encrypted text.
                 PropertiesText.parse(file.text());
             }
-            // Refused now, as programs could not read it.
+            // Reject a secret of another namespace now, because programs could not decrypt it later.
             if (secrets.hasForeign(id, keys, file.text())) {
                 throw ConfigRefusal.notValid(
                         id, "has an encrypted secret of another namespace: write it again as " + Secrets.clear("TEXT"));
@@ -173,7 +177,9 @@ final class OperationPreparer {
         }
     }
 
-    /// @return the revision of the settings with whose schema the file was checked
+    /// Rejects a file that has conflict markers or violates the JSON Schema of its namespace.
+    ///
+    /// @return the revision of the settings whose schema was used; 0 if there is no schema
     private static long check(ConfigReader reader, NamespaceId id, NamespaceFile file) {
         if (TextMerge.hasConflicts(file.text())) {
             throw ConfigRefusal.notValid(id, "has conflict markers: choose one of both texts in each place");

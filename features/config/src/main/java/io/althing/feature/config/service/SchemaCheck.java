@@ -25,8 +25,9 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.constructor.StandardConstructor;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/// Checks files with a JSON Schema: JSON, YAML and properties. The items of properties are the
-/// members of one object; they are numbers and booleans where the schema wants these.
+/// Validates JSON, YAML and properties files against a JSON Schema. A properties file is treated as
+/// one object whose members are its items. An item is converted to a number or a boolean if the
+/// schema requires that type.
 final class SchemaCheck {
     private static final Gson JSON =
             new GsonBuilder().setStrictness(Strictness.STRICT).create();
@@ -35,7 +36,10 @@ final class SchemaCheck {
 
     private SchemaCheck() {}
 
-    /// @throws IllegalArgumentException if it is no JSON Schema; the message continues a sentence
+    /// Checks that a text is a usable JSON Schema.
+    ///
+    /// @throws IllegalArgumentException if it is not; the message continues a sentence whose
+    ///     subject is the schema
     static void checkSchema(String schema) {
         try {
             var steps = new Steps("the JSON Schema");
@@ -60,8 +64,10 @@ final class SchemaCheck {
                 .withEvaluatorFactory(new SchemaKeywords(steps));
     }
 
+    /// Validates a file against a schema.
+    ///
     /// @throws IllegalArgumentException if the file does not comply; the message continues a
-    ///     sentence that begins with the file
+    ///     sentence whose subject is the file
     static void check(String schema, NamespaceFile file) {
         try {
             var steps = new Steps("the JSON Schema");
@@ -103,7 +109,8 @@ final class SchemaCheck {
         };
     }
 
-    /// The type that the schema wants for an item; empty if it does not say so.
+    /// Returns the type that the schema requires for a top-level item, or the empty string if it
+    /// names none.
     private static String type(JsonElement schema, String name) {
         return schema instanceof JsonObject rules
                         && rules.get("properties") instanceof JsonObject properties
@@ -120,7 +127,7 @@ final class SchemaCheck {
                 try {
                     return new JsonPrimitive(new BigDecimal(value.strip()));
                 } catch (NumberFormatException _) {
-                    // The schema refuses the text.
+                    // Keep it as a string, which the schema then rejects.
                 }
             }
             case "boolean" -> {
@@ -129,13 +136,13 @@ final class SchemaCheck {
                 }
             }
             default -> {
-                // A text.
+                // All other types stay strings.
             }
         }
         return new JsonPrimitive(value);
     }
 
-    /// Returns a document of YAML as JSON.
+    /// Converts a loaded YAML value to JSON.
     private static JsonElement json(@Nullable Object value) {
         return switch (value) {
             case null -> JsonNull.INSTANCE;

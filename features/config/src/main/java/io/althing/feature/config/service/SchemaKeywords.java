@@ -17,15 +17,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/// The keywords of a JSON Schema, each of which counts its work: references that double at each level need years
-/// for a short schema, and so do some regular expressions in the engine of the JDK. For one check.
+/// Creates evaluators for the keywords of a JSON Schema that charge their work to a budget. Without
+/// a budget, a short schema could take years: through references that double at each level, or
+/// through some regular expressions in the JDK's engine. Each instance serves one validation.
 final class SchemaKeywords implements EvaluatorFactory {
-    /// The library keeps a record with a path for each evaluation, so this bounds memory, too.
+    /// The base cost of evaluating one keyword. The library keeps a record with a path for each
+    /// evaluation, so this cost bounds memory too.
     private static final int EVALUATION_STEPS = 100;
 
     private static final int STEPS_PER_LEVEL = 20;
 
-    /// These compare whole values.
+    /// The keywords that compare whole values, including everything nested in them.
     private static final Set<String> DEEP = Set.of("const", "enum", "uniqueItems");
 
     private static final Pattern UNICODE_ESCAPE = Pattern.compile("(\\\\\\\\)|\\\\u(\\p{XDigit}{4})");
@@ -34,7 +36,8 @@ final class SchemaKeywords implements EvaluatorFactory {
     private final Map<String, Regex> compiled = new HashMap<>();
     private int depth;
 
-    /// How many evaluations there were. Some keywords look at the results of all earlier ones.
+    /// The number of evaluations so far. The `unevaluated...` keywords examine the results of all
+    /// earlier evaluations, so their cost depends on it.
     private long evaluations;
 
     SchemaKeywords(Steps steps) {
@@ -54,7 +57,8 @@ final class SchemaKeywords implements EvaluatorFactory {
         return evaluator.map(each -> new Counted(each, keyword, sizeOf(rule, DEEP.contains(keyword))));
     }
 
-    /// Schemas spell a character by its number as JavaScript does.
+    /// Compiles a regular expression. It first translates JavaScript's Unicode escapes, which
+    /// schemas use, into the syntax of [Regex].
     private Regex regex(String text) {
         String spelled = UNICODE_ESCAPE.matcher(text).replaceAll(found -> found.group(1) == null ? "\\\\x{$2}" : "$1");
         return compiled.computeIfAbsent(spelled, _ -> Regex.compile(spelled, steps));
@@ -83,7 +87,7 @@ final class SchemaKeywords implements EvaluatorFactory {
 
         @Override
         public Result evaluate(EvaluationContext context, JsonNode node) {
-            // Hashes of values can be made to collide.
+            // Charge more than linear work for `uniqueItems`, because an attacker can make hashes collide.
             long comparisons = keyword.equals("uniqueItems") && node.isArray()
                     ? 1 + node.asArray().size() / 100
                     : 1;
@@ -124,14 +128,15 @@ final class SchemaKeywords implements EvaluatorFactory {
     }
 
     private final class OfNames implements Evaluator {
-        /// The addresses of schemas.
+        /// The URI of the subschema for each pattern of member names.
         private final Map<Regex, String> rules = new LinkedHashMap<>();
 
         OfNames(SchemaParsingContext context, JsonNode all) {
             all.asObject().forEach((name, rule) -> rules.put(regex(name), context.getAbsoluteUri(rule)));
         }
 
-        /// The result has the names that match, for `additionalProperties`.
+        /// Validates the members whose names match a pattern. The result contains these names,
+        /// because `additionalProperties` needs them.
         @Override
         public Result evaluate(EvaluationContext context, JsonNode node) {
             if (!node.isObject()) {

@@ -10,13 +10,14 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandResult;
 import java.util.concurrent.CompletionStage;
 
-/// Replicates the [SentReleases] of this member as reports.
+/// Writes the [SentReleases] of this member to the cluster as client reports.
 ///
-/// Their clients do not say when they stop. So the reports of some minutes share a lease that is not
-/// renewed, and later reports get the next one: those of clients that have stopped to read end with
-/// their lease. Reports that are lost are made again with the next lease.
+/// These clients do not announce when they stop, so their reports must expire. All reports that are
+/// written within a few minutes share a lease that is never renewed, and later reports get a new
+/// lease. A client that is still reading is reported again with the new lease, which also repairs a
+/// lost report. The report of a client that has stopped ends with the old lease.
 public final class SentReleaseReporter implements Controller {
-    /// Between two requests, so that reports add little to the log.
+    /// The pause between two requests, so that reports add little to the log.
     private static final long PAUSE_MILLIS = 1_000;
 
     private final ControllerContext context;
@@ -54,7 +55,8 @@ public final class SentReleaseReporter implements Controller {
                 .thenApply(_ -> IDLE);
     }
 
-    /// The reports end with their lease, so the next read of each client is reported again.
+    /// Stops using the current lease. Its reports will end with it, so the next read of each client
+    /// is reported again.
     private void forgetLease() {
         lease = 0;
         sent.forget();

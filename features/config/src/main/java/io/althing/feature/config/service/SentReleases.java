@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
-/// Collects which release each client was sent, for protocols whose clients report nothing.
-/// [SentReleaseReporter] replicates it. The lock of this object guards its fields. Any thread.
+/// Records which release this member has sent to each client, for protocols whose clients do not
+/// report that themselves. [SentReleaseReporter] writes the records to the cluster. Thread-safe:
+/// this object's lock guards its fields.
 public final class SentReleases {
     private static final int CLIENTS_MAX = 100_000;
 
@@ -24,7 +25,7 @@ public final class SentReleases {
 
     private record Sent(ConfigClient client, long release) {}
 
-    /// The release of each client since [#forget].
+    /// The release that was last recorded for each client since [#forget] was called.
     @GuardedBy("this")
     private final Map<Recipient, Long> known = new HashMap<>();
 
@@ -34,12 +35,12 @@ public final class SentReleases {
     @GuardedBy("this")
     private Runnable wake = () -> {};
 
-    /// Returns the one collection of a member.
+    /// Returns the instance that all protocols of a member share.
     public static SentReleases of(ProtocolContext context) {
         return context.shared(SentReleases.class, _ -> new SentReleases());
     }
 
-    /// Notes what a client gets, or has already. To be called for every read.
+    /// Records the release that a client receives, or already has. Call this for every read.
     public synchronized void add(ConfigClient client, EffectiveConfig config) {
         var release = config.release();
         var recipient = new Recipient(release.namespace(), client.id());
@@ -59,7 +60,7 @@ public final class SentReleases {
         return waiting.isEmpty();
     }
 
-    /// Removes and returns as many reports as a request can have.
+    /// Removes and returns as many pending reports as fit into one request.
     synchronized List<ConfigOperation> take(long lease) {
         var reports = new ArrayList<ConfigOperation>();
         while (!waiting.isEmpty() && reports.size() < ConfigRequest.OPERATIONS_MAX) {
@@ -71,7 +72,8 @@ public final class SentReleases {
         return reports;
     }
 
-    /// Causes a report with the next read of each client.
+    /// Forgets which releases were recorded, so that the next read of each client is reported
+    /// again.
     synchronized void forget() {
         known.clear();
     }

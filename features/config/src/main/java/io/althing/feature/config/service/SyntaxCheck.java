@@ -13,16 +13,19 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
-/// Finds out whether a file is well-formed. It follows no aliases and converts no numbers.
+/// Checks whether a properties, YAML or JSON file is well-formed. It neither expands aliases nor
+/// converts numbers.
 final class SyntaxCheck {
-    /// Programs get a secret without its marks.
+    /// Matches the marks around a secret. They are removed before the check, because programs
+    /// receive the file without them.
     private static final Pattern SECRET_MARK = Pattern.compile("\\{/?althing-encrypt}");
 
     private static final Pattern JSON_POSITION = Pattern.compile("line (\\d+) column (\\d+)");
 
     private SyntaxCheck() {}
 
-    /// Returns what is wrong with a file; an empty text if nothing is.
+    /// Returns a description of the file's syntax error, or the empty string if there is none or
+    /// the format is not checked.
     static String problem(NamespaceFile file) {
         String text = SECRET_MARK.matcher(file.text()).replaceAll("");
         return switch (file.format()) {
@@ -68,11 +71,11 @@ final class SyntaxCheck {
         try (var reader = new JsonReader(new StringReader(text))) {
             reader.setStrictness(Strictness.STRICT);
             reader.skipValue();
-            // Refuses text after the value.
+            // This throws if any text follows the value.
             var _ = reader.peek();
             return "";
         } catch (IOException e) {
-            // The rest of the message advises programmers.
+            // Keep only the position. The rest of the message is advice for programmers.
             var position = JSON_POSITION.matcher(String.valueOf(e.getMessage()));
             return "it is not valid JSON"
                     + (position.find() ? " in line " + position.group(1) + ", column " + position.group(2) : "");

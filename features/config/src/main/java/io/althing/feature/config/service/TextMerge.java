@@ -12,24 +12,25 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Two changes of one text, merged line by line.
+/// The result of a three-way merge, line by line, of two changes of the same text.
 ///
-/// @param text with both changes. Where both have changed the same lines differently, it has the
-///     lines of both between conflict markers
-/// @param conflicts the number of those places
+/// @param text the text with both changes. Where both changed the same lines differently, it has
+///     both versions between conflict markers
+/// @param conflicts the number of such conflicts
 public record TextMerge(String text, int conflicts) {
     private static final String CURRENT = "<<<<<<< current\n";
     private static final String SEPARATOR = "=======\n";
     private static final String OWN = ">>>>>>> yours\n";
 
-    /// Texts that differ in more lines are taken as different in all of them: the time to compare
-    /// grows with the square.
+    /// The maximum number of lines that are compared one by one, because the time grows
+    /// quadratically. A larger changed region is treated as a single change.
     @Limit(of = "changed lines of drafts that are merged", beyond = "the drafts are in conflict")
     private static final int LINES_MAX = 8_000;
 
-    /// Lines of the original that a change replaces; none for an insertion before `from`.
+    /// A change that replaces the original lines from `from` up to, but not including, `to` by
+    /// `lines`. If `from` equals `to`, it inserts the lines before that line.
     private record Hunk(int from, int to, List<String> lines) {
-        /// Both as one: the other begins where this ends.
+        /// Joins this hunk with `next`, which must begin where this one ends.
         Hunk and(Hunk next) {
             var both = new ArrayList<>(lines);
             both.addAll(next.lines);
@@ -37,21 +38,24 @@ public record TextMerge(String text, int conflicts) {
         }
     }
 
-    /// @param original from which both changes began
-    /// @param current with the change that came first
-    /// @param own with the change that is merged into it
+    /// Merges two changes of the same text.
+    ///
+    /// @param original the text from which both changes started
+    /// @param current the text with the change that was saved first
+    /// @param own the text with the change that is merged into `current`
     public static TextMerge merge(FileFormat format, String original, String current, String own) {
         var lines = lines(original);
         var result = new Merger(format, lines, hunks(lines, lines(current)), hunks(lines, lines(own)));
         return result.merge();
     }
 
-    /// Whether a text still has conflict markers of a merge.
+    /// Returns whether a text still contains the conflict markers of a merge.
     public static boolean hasConflicts(String text) {
         return ("\n" + text).contains("\n" + CURRENT) && text.contains("\n" + OWN.strip());
     }
 
-    /// The last line has no end, and is empty if the text ends with one.
+    /// Splits a text into lines without their line breaks. If the text ends with a line break, the
+    /// last line is empty.
     private static List<String> lines(String text) {
         return List.of(text.split("\n", -1));
     }
@@ -95,8 +99,8 @@ public record TextMerge(String text, int conflicts) {
         return hunks;
     }
 
-    /// Lines that are changed in place are hunks of their own, so that two editors can change
-    /// neighbouring lines.
+    /// Adds a hunk to the list. A hunk that keeps the number of lines is split into one hunk per
+    /// line, so that two editors can change neighbouring lines without a conflict.
     private static void add(List<Hunk> hunks, @Nullable Hunk hunk) {
         if (hunk == null) {
             return;
@@ -187,7 +191,8 @@ public record TextMerge(String text, int conflicts) {
             }
         }
 
-        /// The order of items does not count, so both can be added at the same place.
+        /// Returns whether two insertions at the same place can both be kept. That is so in a
+        /// properties file if they have different keys, because the order of items does not matter.
         private boolean isIndependent(List<String> currentLines, List<String> ownLines) {
             if (format != FileFormat.PROPERTIES) {
                 return false;

@@ -1,4 +1,5 @@
-/// How protocols read, change and follow the configuration. Knows no wire protocol.
+/// Provides the operations with which protocols read, change and watch the configuration. This
+/// package does not depend on any wire protocol.
 @NullMarked
 package io.althing.feature.config.service;
 

@@ -7,10 +7,11 @@ import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The last requests with a number, so that a repeated one has no further effect. They are stored
-/// in 256 lists, by the last byte of the number; a list forgets a request after 64 others.
+/// A list of recently applied requests, which ensures that a retried request has no further effect.
+/// There are 256 such lists, and the last byte of a request's number selects its list. Each list
+/// keeps its 64 most recent requests.
 ///
-/// @param requests the latest first
+/// @param requests the requests, the newest first
 record AppliedRequests(List<Applied> requests) {
     static final int REMEMBERED = 64;
 
@@ -18,7 +19,8 @@ record AppliedRequests(List<Applied> requests) {
 
     record Applied(long number, long revision) {}
 
-    /// Returns the revision of a request; 0 if it was not applied yet, or has no number.
+    /// Returns the revision at which the request with this number was applied. Returns 0 if the
+    /// request is not remembered, or if `number` is 0.
     static long revision(KeyspaceView keys, long number) {
         return number == 0
                 ? 0
@@ -29,7 +31,7 @@ record AppliedRequests(List<Applied> requests) {
                         .orElse(0);
     }
 
-    /// Does nothing for a request without a number.
+    /// Records that the request with this number is applied now. Does nothing if `number` is 0.
     static void add(Workspace keys, long number) {
         if (number != 0) {
             var all = Stream.concat(Stream.of(new Applied(number, keys.nextRevision())), stored(keys, number));

@@ -15,7 +15,7 @@ import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.List;
 
-/// Starts and ends canaries, by request or by what clients report.
+/// Starts, changes, promotes and halts canaries, on request or because of the reports of clients.
 final class CanaryWriter {
     @Limit(of = "canaries of a namespace")
     static final int CANARIES_MAX = 20;
@@ -89,7 +89,10 @@ final class CanaryWriter {
         }
     }
 
-    /// @return false if nothing has changed, as its file would be too long with the later releases
+    /// Releases a canary to all clients.
+    ///
+    /// @return false if nothing was changed, because the canary's file would be too long once
+    ///     merged with the current release
     private boolean promote(NamespaceId id, Canary canary) {
         var current = reader.current(id);
         var release = reader.canaryRelease(id, canary, current.release());
@@ -143,7 +146,8 @@ final class CanaryWriter {
         CURRENT.put(keys, id, reader.current(id).with(canary.halted(reason)));
     }
 
-    /// Promotes a canary whose time has come, or halts it if its clients do not show that it works.
+    /// Handles a canary whose scheduled promotion is due. It is promoted if at least one client has
+    /// applied it and none has failed. Otherwise it is halted.
     void runDue(NamespaceId id, String name) {
         var canary = canary(id, name);
         boolean isApplied = reports(id, canary).stream().anyMatch(report -> report.status() == ReportStatus.APPLIED);

@@ -13,16 +13,18 @@ import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import java.util.Comparator;
 
-/// Stores what clients report. A client that may read a namespace can report under any number of
-/// names, so new reports replace the oldest ones.
+/// Stores the reports of clients. A client that may read a namespace can report under any number of
+/// ids. So the number of reports is limited, and new reports replace the oldest ones.
 final class ClientReportWriter {
     @Limit(of = "clients whose reports a namespace keeps", beyond = "older reports are replaced")
     static final int CLIENTS_MAX = 10_000;
 
-    /// So that the clients at one address cannot replace the reports of all others.
+    /// The maximum number of reports from one IP address for a namespace. It prevents the clients
+    /// at one address from displacing the reports of all others.
     static final int CLIENTS_AT_ADDRESS_MAX = 1_000;
 
-    /// To look for the oldest takes long, so each search deletes one of a hundred.
+    /// When a limit is reached, the oldest 1/100 of the reports is deleted at once, because finding
+    /// the oldest is slow.
     private static final int DELETED_SHARE = 100;
 
     private final Workspace keys;

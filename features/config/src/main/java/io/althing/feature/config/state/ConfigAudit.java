@@ -4,11 +4,13 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.store.cluster.AuditAction;
 import org.jspecify.annotations.Nullable;
 
-/// Descriptions of changes for the audit log, without contents.
+/// Describes changes of the configuration for the audit log. The descriptions never include the
+/// contents of files.
 final class ConfigAudit {
     private ConfigAudit() {}
 
-    /// Describes the first operation that counts; returns null if there is none.
+    /// Returns the audit action of the request's first audited operation, or null if none of its
+    /// operations is audited.
     static @Nullable AuditAction of(ConfigRequest request) {
         long count = request.operations().stream()
                 .filter(each -> of(each, "") != null)

@@ -4,6 +4,6 @@ import io.althing.store.command.ModuleResponse;
 
 /// The response to a [ConfigRequest] whose operations took effect.
 ///
-/// @param revision of the change, and of each release that it made; that of the last change if
-///     nothing changed
+/// @param revision the revision of the change, which also identifies each release that it made. If
+///     nothing changed, it is the revision of the latest change
 public record ConfigChanged(long revision) implements ModuleResponse {}

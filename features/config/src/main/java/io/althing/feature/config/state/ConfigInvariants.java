@@ -15,7 +15,7 @@ import io.althing.feature.config.state.model.Release;
 import io.althing.platform.state.Row;
 import io.althing.store.module.KeyspaceView;
 
-/// What must hold between the tables of the configuration.
+/// Checks that the tables of the configuration are consistent with each other.
 final class ConfigInvariants {
     private final KeyspaceView keys;
 

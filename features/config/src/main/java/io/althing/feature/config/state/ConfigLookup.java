@@ -4,11 +4,12 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.store.data.KeyRange;
 import java.util.List;
 
-/// Where clients find a namespace in one state of the store. It is equal for all clients of a zone.
+/// The part of reading a namespace that is the same for all clients of a zone, computed from one
+/// state of the store.
 ///
-/// @param levels the namespace and those that it inherits from, the nearest first
-/// @param changes see [ConfigReader#changes]
-/// @param revision see [ConfigReader#revision]
+/// @param levels the namespace followed by the namespaces that it inherits from, the nearest first
+/// @param changes the ranges to watch for changes: see [ConfigReader#changes]
+/// @param revision the revision of the latest relevant change: see [ConfigReader#revision]
 public record ConfigLookup(List<NamespaceId> levels, List<KeyRange> changes, long revision) {
     public ConfigLookup {
         levels = List.copyOf(levels);

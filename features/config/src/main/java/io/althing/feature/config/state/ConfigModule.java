@@ -84,7 +84,7 @@ public final class ConfigModule extends TypedStateMachine<ConfigRequest> {
         var needed = Stream.<KeyRange>builder();
         needed.add(KeyRange.single(ConfigPermission.SETTINGS.key(id.inCluster(NamespaceId.DEFAULT))));
         if (settings.isPublic()) {
-            // All applications get its items.
+            // A public namespace affects all applications, so this needs the permission for the whole organisation.
             needed.add(ConfigPermission.SETTINGS.allOf(id.organisation()));
         }
         var writes = needed.build().map(range -> new RangePermission(Access.WRITE, range));
@@ -92,7 +92,7 @@ public final class ConfigModule extends TypedStateMachine<ConfigRequest> {
         if (parent == null) {
             return writes;
         }
-        // The items of the parent become readable, in each cluster.
+        // Inheriting reveals the parent's items in every cluster, so the caller must be allowed to read them.
         var inherited =
                 ConfigPermission.RELEASES.allOf(parent.organisation(), parent.application(), parent.environment());
         return Stream.concat(writes, Stream.of(new RangePermission(Access.READ, inherited)));
@@ -106,7 +106,7 @@ public final class ConfigModule extends TypedStateMachine<ConfigRequest> {
         return Stream.of(new RangePermission(access, KeyRange.single(permission.key(namespace))));
     }
 
-    /// Only reports are attached to leases, and they need no permission to write.
+    /// Returns no names. Only reports are attached to leases, and reports need no write permission.
     @Override
     public List<Bytes> namesOf(long lease, KeyspaceView keys) {
         return List.of();

@@ -11,46 +11,51 @@ import io.althing.platform.encoding.Validated;
 
 /// One change of the configuration.
 ///
-/// Conditions compare revisions: [#ANY] for none, 0 if nothing may exist yet. `checkedSettings` is
-/// the revision of the settings with whose JSON Schema the caller has checked the file. It counts
-/// only if there is a schema.
+/// A parameter whose name begins with `if` is a condition: the revision that the release, draft or
+/// settings must have now. [#ANY] means no condition, and 0 means that the object must not exist.
+///
+/// `checkedSettings` is the revision of the settings whose JSON Schema the caller has used to
+/// validate the file. It is ignored if the namespace has no schema.
 public sealed interface ConfigOperation {
     long ANY = -1;
 
-    /// Releases a file for all clients, without a draft. Refused where releases need approval.
+    /// Releases a file to all clients, without a draft. It is rejected if the namespace requires
+    /// approvals.
     record Publish(NamespaceId namespace, NamespaceFile file, long ifRelease, long checkedSettings)
             implements ConfigOperation {}
 
     /// Releases the file of an earlier release again.
     record RollBack(NamespaceId namespace, long release, long ifRelease) implements ConfigOperation {}
 
-    /// Leaves the namespace without a file. Its history stays.
+    /// Removes the namespace's current release and its canaries, so that it has no file. Its
+    /// history is kept.
     record Remove(NamespaceId namespace, long ifRelease) implements ConfigOperation {}
 
-    /// Replaces the file of the draft, which needs new approvals then.
+    /// Creates a draft or replaces its file. Earlier reviews of the draft are discarded.
     ///
-    /// @param base the release that the file was made from; 0 for none
+    /// @param base the release that the file was made from; 0 if there was none
     record SaveDraft(NamespaceId namespace, NamespaceFile file, long base, long ifDraft) implements ConfigOperation {}
 
     record DeleteDraft(NamespaceId namespace, long ifDraft) implements ConfigOperation {}
 
-    /// Approves or rejects a draft. Refused for its authors.
+    /// Approves or rejects a draft. The authors of the draft may not review it.
     ///
-    /// @param draft its revision
+    /// @param draft the revision of the draft that was reviewed
     record ReviewDraft(NamespaceId namespace, long draft, boolean isApproval) implements ConfigOperation {}
 
-    /// Releases a draft for all clients.
+    /// Releases a draft to all clients, now or at a later time.
     ///
-    /// @param draft its revision
-    /// @param atMillis when, in milliseconds since 1970; 0 for now
+    /// @param draft the revision that the draft must have
+    /// @param atMillis the time of the release, in milliseconds since 1970; 0 for now
     record ReleaseDraft(NamespaceId namespace, long draft, long atMillis, long checkedSettings)
             implements ConfigOperation {}
 
-    /// Releases a file for some clients, and replaces the canary of this name. Where releases need
-    /// approval, this must be the file of an approved draft. The parameters are those of
-    /// [io.althing.feature.config.state.model.Canary].
+    /// Releases a file to some clients as a canary, and replaces any canary with the same name. If
+    /// the namespace requires approvals, the file must be that of an approved draft.
+    /// [io.althing.feature.config.state.model.Canary] describes the other parameters.
     ///
-    /// @param promoteAfterMillis from the time of this operation; 0 for never
+    /// @param promoteAfterMillis how long after this operation the canary is promoted
+    ///     automatically; 0 for never
     record StartCanary(
             NamespaceId namespace,
             String name,
@@ -72,13 +77,15 @@ public sealed interface ConfigOperation {
     /// Changes which clients get a canary.
     record ChangeCanaryRule(NamespaceId namespace, String name, CanaryRule rule) implements ConfigOperation {}
 
-    /// @param isPromoted whether all clients get it, rather than none
+    /// Ends a canary.
+    ///
+    /// @param isPromoted true to release the canary to all clients; false to withdraw it
     record EndCanary(NamespaceId namespace, String name, boolean isPromoted) implements ConfigOperation {}
 
-    /// Notes which release a client has. Send it only when something has changed.
+    /// Records which release a client has. Send it only when the release or its status has changed.
     ///
-    /// @param message why the release has failed; empty for none
-    /// @param lease the report is deleted when it ends
+    /// @param message why the release failed at the client; empty if it did not fail
+    /// @param lease the lease whose end deletes the report
     record Report(
             NamespaceId namespace, ConfigClient client, long release, ReportStatus status, String message, long lease)
             implements ConfigOperation, Validated {
@@ -95,10 +102,11 @@ public sealed interface ConfigOperation {
 
     record PutSettings(NamespaceId namespace, NamespaceSettings settings, long ifRevision) implements ConfigOperation {}
 
-    /// Stores a new key for secrets, or one that was encrypted with another master key. Only for
-    /// members.
+    /// Stores a new data key for secrets, or an existing key that was re-encrypted with another
+    /// master key. Only members may send this.
     record PutDataKey(NamespaceId namespace, DataKey key, long ifRevision) implements ConfigOperation {}
 
-    /// Releases drafts and promotes canaries whose time has come. Only for members.
+    /// Releases the drafts and promotes the canaries whose scheduled time has come. Only members
+    /// may send this.
     record RunDue() implements ConfigOperation {}
 }

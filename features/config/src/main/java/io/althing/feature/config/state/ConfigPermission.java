@@ -4,19 +4,20 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 
-/// What users are allowed to do with a namespace. Each is a key with the path of the namespace, so
-/// that a role can contain an application or an environment as a prefix.
+/// The kinds of permission that a user can have for a namespace. Each is the read or write
+/// permission for a key that consists of a prefix and the namespace's path. So a role can cover a
+/// whole application or environment with one key prefix.
 public enum ConfigPermission {
-    /// Read: get releases and their history, and report them. Write: release, roll back, remove,
-    /// and start and end canaries.
+    /// Read access allows getting releases and their history, and reporting them. Write access
+    /// allows releasing, rolling back and removing the file, and starting and ending canaries.
     RELEASES("config/"),
-    /// Read: see the draft. Write: edit it.
+    /// Read access allows seeing the draft. Write access allows editing it.
     DRAFT("config-draft/"),
-    /// Write: approve and reject drafts.
+    /// Write access allows approving and rejecting drafts.
     REVIEW("config-review/"),
-    /// Read and write: the rules of the namespace.
+    /// Read access allows seeing the namespace's settings. Write access allows changing them.
     SETTINGS("config-settings/"),
-    /// Read: get secrets in the clear, as programs need them.
+    /// Read access allows getting secrets as plain text, which programs need.
     SECRETS("config-secrets/");
 
     private final String prefix;
@@ -25,17 +26,19 @@ public enum ConfigPermission {
         this.prefix = prefix;
     }
 
-    /// Returns the key that a caller must be allowed to read or write.
+    /// Returns the key for which a caller needs read or write access in order to have this
+    /// permission for the namespace.
     public Bytes key(NamespaceId namespace) {
         return keyOfPath(namespace.path());
     }
 
-    /// The same for a [NamespaceId#path].
+    /// Returns the same key as [#key], for a namespace that is given by its [NamespaceId#path].
     public Bytes keyOfPath(String path) {
         return Bytes.utf8(prefix + path);
     }
 
-    /// Returns the keys of all namespaces whose paths begin with these names.
+    /// Returns the range of this permission's keys for all namespaces whose paths begin with these
+    /// names.
     KeyRange allOf(String... names) {
         return KeyRange.prefix(Bytes.utf8(prefix + String.join("/", names) + "/"));
     }

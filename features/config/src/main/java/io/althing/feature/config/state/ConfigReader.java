@@ -38,13 +38,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the configuration in one state of the store. Checks no permissions: see
+/// Reads the configuration from one state of the store. It does not check permissions: see
 /// [ConfigPermission].
 public final class ConfigReader {
     private static final int ALL = Integer.MAX_VALUE;
 
-    /// How far a namespace inherits. Namespaces beyond, and those that inherit from themselves, are
-    /// ignored.
+    /// The maximum length of a chain of inheritance, including the namespace itself. Further
+    /// parents are ignored, and a cycle ends the chain.
     @Limit(of = "levels of inheritance", beyond = "further parents are not read")
     private static final int LEVELS_MAX = 8;
 
@@ -56,25 +56,32 @@ public final class ConfigReader {
         this.keys = keys;
     }
 
-    /// Returns the revision of the state that this reads.
+    /// Returns the revision of the state that this reader reads.
     public long storeRevision() {
         return keys.revision();
     }
 
-    /// Charges what a caller computes with the results to the budget of this read.
+    /// Charges work that the caller does with the results to the work budget of this read.
     public void charge(long steps) {
         keys.budget().step(steps);
     }
 
-    /// What a client gets: from the cluster that it names, else from that of its zone, else from
-    /// the default cluster. A canary counts before the release for all clients. Properties inherit
-    /// single items from the parent of the namespace, or from a public namespace of the same name;
-    /// other files are inherited as a whole. Null if there is no file.
+    /// Returns the configuration that a client receives for a namespace, or null if there is no
+    /// file.
+    ///
+    /// - The file comes from the first of these clusters that has one: the cluster in `namespace`,
+    ///   the cluster named like the client's zone, and the default cluster.
+    /// - Within a cluster, a canary that matches the client is preferred to the release for all
+    ///   clients.
+    /// - A namespace inherits from its parent or, if it has none, from a public namespace with the
+    ///   same name. Properties files inherit single items. Other files are inherited only as a
+    ///   whole, by a namespace that has no file.
     public @Nullable EffectiveConfig read(NamespaceId namespace, ConfigClient client) {
         return read(lookup(namespace, client.zone()), client);
     }
 
-    /// Uses a lookup for the zone of the client that was made at this [#storeRevision].
+    /// Returns the configuration that a client receives, using an existing lookup. The lookup must
+    /// have been made for the client's zone at this reader's [#storeRevision].
     public @Nullable EffectiveConfig read(ConfigLookup lookup, ConfigClient client) {
         var sources = new ArrayList<Release>();
         var version = new StringJoiner("+");
@@ -118,14 +125,15 @@ public final class ConfigReader {
         return null;
     }
 
-    /// Releases of one request have the same revision, so that alone does not identify the file.
+    /// Returns a text that identifies a release. It includes a hash of the namespace, because all
+    /// releases of one request have the same revision.
     private static String version(NamespaceId id, long release) {
         return Long.toHexString(release) + "-" + Integer.toHexString(id.path().hashCode());
     }
 
-    /// The release of a canary with the file that its clients get: for properties, the differences
-    /// between the canary and its base, applied to the current release. Null if that is longer
-    /// than a file can be: the canary has no effect then.
+    /// Returns the release of a canary with the file that its clients receive. For properties, that
+    /// file is the current release plus the differences between the canary and its base. Returns
+    /// null if this file would exceed the length limit; the canary then has no effect.
     @Nullable
     Release canaryRelease(NamespaceId namespace, Canary canary, long current) {
         var release = existing(namespace, canary.release());
@@ -148,19 +156,20 @@ public final class ConfigReader {
         return text.length() > NamespaceFile.TEXT_LENGTH_MAX ? null : release.withFile(main.withText(text));
     }
 
-    /// The revision of the last change that may concern this client, whether or not its file is
-    /// another one. It only grows. 0 if there never was anything.
+    /// Returns the revision of the latest change that may affect this client, even if the client's
+    /// file stayed the same. The revision never decreases. It is 0 if there never was such a
+    /// change.
     public long revision(NamespaceId namespace, ConfigClient client) {
         return lookup(namespace, client.zone()).revision();
     }
 
-    /// The ranges to watch for changes of [#read]. Take them anew after each change: with another
-    /// parent they are others.
+    /// Returns the ranges to watch for changes of the result of [#read]. Call this again after each
+    /// change, because the ranges change when the namespace gets another parent.
     public List<KeyRange> changes(NamespaceId namespace, ConfigClient client) {
         return lookup(namespace, client.zone()).changes();
     }
 
-    /// Returns the part of [#read] that the clients of a zone can share.
+    /// Computes the part of [#read] that is the same for all clients of a zone.
     public ConfigLookup lookup(NamespaceId namespace, String zone) {
         var levels = levels(namespace);
         var changes = new LinkedHashSet<KeyRange>();
@@ -176,7 +185,7 @@ public final class ConfigReader {
         return new ConfigLookup(levels, List.copyOf(changes), revision);
     }
 
-    /// Returns the namespace and those that it inherits from, the nearest first.
+    /// Returns the namespace followed by the namespaces that it inherits from, the nearest first.
     private List<NamespaceId> levels(NamespaceId namespace) {
         var levels = new ArrayList<NamespaceId>();
         NamespaceId next = namespace;
@@ -198,12 +207,14 @@ public final class ConfigReader {
                 : new NamespaceId(id.organisation(), owner, id.environment(), id.cluster(), id.name());
     }
 
-    /// Returns the application that has the public namespace of this name; empty if there is none.
+    /// Returns the application that owns the public namespace with the same organisation,
+    /// environment and name, or the empty string if there is none.
     public String publicOwner(NamespaceId namespace) {
         return Objects.requireNonNullElse(PUBLIC_OWNERS.get(keys, PublicName.of(namespace)), "");
     }
 
-    /// Returns the same namespace in the clusters in which a client looks for it, in order.
+    /// Returns the namespace in each cluster in which a client looks for it, in the order of
+    /// preference.
     private static List<NamespaceId> clusters(NamespaceId id, String zone) {
         var clusters = new LinkedHashSet<String>();
         clusters.add(id.cluster());
@@ -214,7 +225,8 @@ public final class ConfigReader {
         return clusters.stream().map(id::inCluster).toList();
     }
 
-    /// Returns which releases clients get from this namespace alone.
+    /// Returns the current release and the canaries of exactly this namespace, without inheritance
+    /// or other clusters.
     public CurrentReleases current(NamespaceId namespace) {
         return Objects.requireNonNullElse(CURRENT.get(keys, namespace), CurrentReleases.NONE);
     }
@@ -227,9 +239,9 @@ public final class ConfigReader {
         return Objects.requireNonNull(release(namespace, revision), "a release in use is kept");
     }
 
-    /// Returns releases of a namespace, the newest first, canaries included.
+    /// Returns at most `limit` releases of a namespace, the newest first. Canaries are included.
     ///
-    /// @param before only older ones; `Long.MAX_VALUE` for all
+    /// @param before only releases with a lower revision are returned; `Long.MAX_VALUE` for all
     public List<Release> history(NamespaceId namespace, long before, int limit) {
         return RELEASES.where(namespace).after(ReleaseKey.of(namespace, before)).values(keys, limit);
     }
@@ -252,7 +264,7 @@ public final class ConfigReader {
         return row == null ? 0 : row.modRevision();
     }
 
-    /// Returns which releases the clients of a namespace have, by id of the client.
+    /// Returns the reports of a namespace's clients, ordered by client id.
     public List<ClientReport> reports(NamespaceId namespace) {
         return REPORTS.where(namespace).values(keys, ALL);
     }
@@ -261,14 +273,15 @@ public final class ConfigReader {
         return REPORTS.where(namespace).count(keys);
     }
 
-    /// Returns the keys for secrets of a namespace, by number.
+    /// Returns the data keys that encrypt a namespace's secrets, ordered by number.
     public List<DataKey> dataKeys(NamespaceId namespace) {
         return DATA_KEYS.where(namespace.inCluster(NamespaceId.DEFAULT)).values(keys, ALL);
     }
 
-    /// Returns namespaces that have keys for secrets, in order and in the default cluster.
+    /// Returns at most `limit` namespaces that have data keys, in order. Each is given with the
+    /// default cluster, for which its keys are stored.
     ///
-    /// @param after only those behind this one; null for the first ones
+    /// @param after only namespaces after this one are returned; null to start at the beginning
     public List<NamespaceId> namespacesWithDataKeys(@Nullable NamespaceId after, int limit) {
         var rest = after == null ? DATA_KEYS.all() : DATA_KEYS.all().after(after);
         return rest.scan(keys)
@@ -278,21 +291,23 @@ public final class ConfigReader {
                 .toList();
     }
 
-    /// Returns all namespaces whose first names are these, in order, with or without a release.
+    /// Returns all namespaces whose paths begin with these names, in order, whether or not they
+    /// have a release.
     ///
-    /// @param names none for all; else the organisation, the application, the environment and so on
+    /// @param names the organisation, then the application, the environment and so on; empty for
+    ///     all namespaces
     public List<NamespaceId> namespaces(List<String> names) {
         return CURRENT.where(names.toArray()).keys(keys, ALL);
     }
 
-    /// Returns the paths of all [#namespaces], and reads only as far as the stream is consumed.
+    /// Returns the paths of all namespaces as a lazy stream.
     public Stream<String> paths() {
         return CURRENT.all().scan(keys).map(row -> row.key().path());
     }
 
-    /// Returns a page of those [#namespaces] that a caller may read.
+    /// Returns one page of the [#namespaces] that the caller may read.
     ///
-    /// @param token of the last page; empty for the first one
+    /// @param token the token of the previous page; empty for the first page
     public Page<NamespaceId, CurrentReleases> page(
             List<String> names, String token, int limit, Predicate<NamespaceId> mayRead) {
         return names.size() > NAMES
@@ -302,19 +317,20 @@ public final class ConfigReader {
                         .page(keys, limit, row -> mayRead.test(row.key()));
     }
 
-    /// Returns a search for names in any case, for one thread.
+    /// Returns an object that looks up names without regard to case. It is not thread-safe.
     public NameSpelling spelling() {
         return new NameSpelling(keys);
     }
 
-    /// Returns the revision of a request that was applied; 0 if it was not, or long ago.
+    /// Returns the revision at which a request was applied, or 0 if it was not applied or is no
+    /// longer remembered.
     ///
-    /// @param number see [ConfigRequest#number]
+    /// @param number the request's [ConfigRequest#number]
     public long appliedRevision(long number) {
         return AppliedRequests.revision(keys, number);
     }
 
-    /// Counts the entries of each kind, which costs little.
+    /// Returns the number of entries of each kind. This is cheap even if there are many.
     public ConfigTotals totals() {
         return new ConfigTotals(
                 CURRENT.all().count(keys),
@@ -323,8 +339,8 @@ public final class ConfigReader {
                 REPORTS.all().count(keys));
     }
 
-    /// Returns when [ConfigOperation.RunDue] has something to do next, in milliseconds since 1970;
-    /// `Long.MAX_VALUE` for never.
+    /// Returns the time of the next scheduled release or promotion, in milliseconds since 1970, or
+    /// `Long.MAX_VALUE` if none is scheduled. [ConfigOperation.RunDue] must be sent at that time.
     public long nextDueMillis() {
         return Math.min(Timer.nextMillis(DUE_DRAFTS, keys), Timer.nextMillis(DUE_CANARIES, keys));
     }

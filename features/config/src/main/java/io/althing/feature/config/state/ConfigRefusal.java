@@ -6,35 +6,37 @@ import io.althing.platform.state.Refusal.Kind;
 import io.althing.platform.state.RefusalException;
 import org.jspecify.annotations.Nullable;
 
-/// Why a change or a read of the configuration is refused.
+/// The reasons why a change or a read of the configuration is rejected.
 public enum ConfigRefusal implements Refusal.Reason {
     NO_SUCH_RELEASE(Kind.NOT_FOUND),
     NO_SUCH_DRAFT(Kind.NOT_FOUND),
     NO_SUCH_CANARY(Kind.NOT_FOUND),
     NO_SUCH_LEASE(Kind.NOT_FOUND),
-    /// The release, draft or settings have another revision than the condition.
+    /// The release, the draft or the settings do not have the revision that the operation expects.
     CHANGED(Kind.FAILED_PRECONDITION),
-    /// The draft was made from another release than the current one: merge it.
+    /// The draft is based on an older release. The current release must be merged into it first.
     OUTDATED_DRAFT(Kind.FAILED_PRECONDITION),
-    /// Too few users have approved the draft, one has rejected it, or there is none.
+    /// The release needs an approved draft. Too few users have approved the draft, a user has
+    /// rejected it, or there is no draft.
     NOT_APPROVED(Kind.FAILED_PRECONDITION),
     /// An author of the draft cannot review it.
     OWN_DRAFT(Kind.FAILED_PRECONDITION),
-    /// Reviews need a user, so authentication must be on.
+    /// A review needs a user name, so authentication must be enabled.
     NO_USER(Kind.FAILED_PRECONDITION),
     /// The file was not checked with the current JSON Schema.
     NOT_CHECKED(Kind.FAILED_PRECONDITION),
-    /// The file has the format of properties, and Java cannot read it.
+    /// The file has the properties format, but Java cannot parse it.
     MALFORMED(Kind.INVALID_ARGUMENT),
     /// The file does not comply with its JSON Schema, or has a malformed secret.
     NOT_VALID(Kind.INVALID_ARGUMENT),
     /// This member cannot encrypt or decrypt secrets.
     NO_MASTER_KEY(Kind.FAILED_PRECONDITION),
-    /// A canary and the release for all clients are too long for one file.
+    /// A canary cannot be promoted, because its file would be too long once merged with the current
+    /// release.
     TOO_LONG(Kind.FAILED_PRECONDITION),
     /// Another application has a public namespace of this name.
     PUBLIC_NAME_TAKEN(Kind.FAILED_PRECONDITION),
-    /// A request can release a namespace once.
+    /// The request tries to release the same namespace more than once.
     RELEASED_TWICE(Kind.INVALID_ARGUMENT),
     /// A namespace has at most 20 canaries, and a request at most 100 operations.
     TOO_MANY(Kind.RESOURCE_EXHAUSTED);
@@ -50,7 +52,10 @@ public enum ConfigRefusal implements Refusal.Reason {
         return kind;
     }
 
-    /// @param ifRevision the condition of an operation
+    /// Rejects an operation with [#CHANGED] unless its condition holds.
+    ///
+    /// @param revision the current revision
+    /// @param ifRevision the revision that the operation expects, or [ConfigOperation#ANY]
     static void checkRevision(NamespaceId id, long revision, long ifRevision) {
         if (ifRevision != ConfigOperation.ANY && ifRevision != revision) {
             throw CHANGED.because(id.path() + " was changed by another client: read it again");
@@ -70,7 +75,9 @@ public enum ConfigRefusal implements Refusal.Reason {
                 + ConfigRequest.OPERATIONS_MAX + " operations");
     }
 
-    /// @param problem continues a sentence that begins with the file
+    /// Returns a [#NOT_VALID] refusal for a namespace's file.
+    ///
+    /// @param problem the rest of a sentence that begins with "the file for NAMESPACE"
     public static RefusalException notValid(NamespaceId id, @Nullable String problem) {
         return NOT_VALID.because("the file for " + id.path() + " " + problem);
     }

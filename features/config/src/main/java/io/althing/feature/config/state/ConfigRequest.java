@@ -4,16 +4,18 @@ import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Limit;
 import java.util.List;
 
-/// A request to [ConfigModule]: all of its operations take effect, in this order and in one
-/// revision, or none. The response is a [ConfigChanged] or a refusal.
+/// A request to [ConfigModule]. Either all its operations take effect, in order and in one
+/// revision, or none does. The response is a [ConfigChanged] or a refusal.
 ///
-/// @param user that of the caller, as authors and reviewers are compared by it; empty for none
-/// @param reason for people; may be empty
-/// @param number a random one that a client sends again when it repeats the request: the request
-///     has one effect then, as long as fewer than 64 others were applied since; 0 for none
+/// @param user the caller's user name, which identifies authors and reviewers; empty if there is
+///     none
+/// @param reason a text for people that says why the change is made; may be empty
+/// @param number a random number that the client sends again when it retries the request, or 0. A
+///     retry has no further effect, at least until 64 other requests have been applied
 public record ConfigRequest(String user, String reason, long number, List<ConfigOperation> operations)
         implements Validated {
-    /// A request with more is refused: all members stand still while they apply it.
+    /// The size of a request is limited because no member can apply anything else while it applies
+    /// the request.
     @Limit(of = "changes in one request")
     public static final int OPERATIONS_MAX = 100;
 
@@ -24,7 +26,8 @@ public record ConfigRequest(String user, String reason, long number, List<Config
         operations = List.copyOf(operations);
     }
 
-    /// Returns a request that a member sends by itself.
+    /// Creates a request that a member sends on its own behalf, without a user, a reason or a
+    /// number.
     public static ConfigRequest ofMember(List<ConfigOperation> operations) {
         return new ConfigRequest("", "", 0, operations);
     }

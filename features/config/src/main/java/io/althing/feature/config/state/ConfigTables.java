@@ -13,8 +13,8 @@ import io.althing.platform.state.Table;
 import io.althing.platform.state.Timer;
 import java.util.List;
 
-/// The tables of the configuration. Settings and data keys apply to all clusters, and are stored for
-/// the default one.
+/// The tables of the configuration. The settings and data keys of a namespace apply to all its
+/// clusters, and are stored under the default cluster.
 final class ConfigTables {
     /// @param order the negated revision, so that the newest release comes first
     record ReleaseKey(NamespaceId namespace, long order) {
@@ -29,7 +29,9 @@ final class ConfigTables {
         }
     }
 
-    /// @param canary the one that is promoted; empty to release the draft
+    /// A scheduled promotion of a canary, or a scheduled release of a draft.
+    ///
+    /// @param canary the name of the canary to promote; empty to release the draft
     record Due(long dueMillis, NamespaceId namespace, String canary) implements Timer {}
 
     record ReportKey(NamespaceId namespace, String client) {}
@@ -44,7 +46,8 @@ final class ConfigTables {
 
     static final Table<Due, Empty> DUE_CANARIES = Table.ofKeys(1, "due canaries", Due.class);
 
-    /// A row is never deleted, so its revision is that of the last change that clients see.
+    /// The current release and the canaries of each namespace. A row is never deleted, so its
+    /// revision is always that of the latest change that clients can see.
     static final Table<NamespaceId, CurrentReleases> CURRENT = Table.of(
                     2, "current releases", NamespaceId.class, CurrentReleases.class)
             .indexedBy(
@@ -68,14 +71,15 @@ final class ConfigTables {
     static final Table<NamespaceId, NamespaceSettings> SETTINGS =
             Table.of(6, "settings", NamespaceId.class, NamespaceSettings.class);
 
-    /// The application that has the public namespace of a name. When it is public no more, the row stays
-    /// with an empty text, so that clients see the change.
+    /// The application that owns each public namespace. When the namespace is no longer public, the
+    /// row is kept with an empty string, so that its revision shows the change to clients.
     static final Table<PublicName, String> PUBLIC_OWNERS = Table.of(7, "public owners", PublicName.class, String.class);
 
     static final Table<ReportAddress, Empty> REPORT_ADDRESSES =
             Table.ofKeys(8, "report addresses", ReportAddress.class);
 
-    /// Each row is attached to the lease of its client.
+    /// The latest report of each client for each namespace. Each row is attached to the lease that
+    /// the report names.
     static final Table<ReportKey, ClientReport> REPORTS = Table.of(9, "reports", ReportKey.class, ClientReport.class)
             .indexedBy(
                     REPORT_ADDRESSES,
@@ -84,7 +88,7 @@ final class ConfigTables {
 
     static final Table<DataKeyId, DataKey> DATA_KEYS = Table.of(10, "data keys", DataKeyId.class, DataKey.class);
 
-    /// By the last byte of the requests' numbers.
+    /// The recently applied requests, keyed by the last byte of their numbers.
     static final Table<Long, AppliedRequests> APPLIED =
             Table.of(11, "applied requests", Long.class, AppliedRequests.class);
 

@@ -1,6 +1,9 @@
 package io.althing.feature.config.state;
 
-/// @param namespaces with or without a release
-/// @param scheduled drafts and canaries that are released for all clients at a time
-/// @param reports by clients, one for each namespace that they have
+/// The numbers of entries in the configuration, for metrics.
+///
+/// @param namespaces the number of namespaces, with or without a release
+/// @param scheduled the number of drafts and canaries whose release to all clients is scheduled
+/// @param reports the number of client reports; a client has one report for each namespace that it
+///     uses
 public record ConfigTotals(int namespaces, int drafts, int scheduled, int reports) {}

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /// Executes the operations of one request.
 final class ConfigWriter {
-    /// The rest follows with the next request.
+    /// The maximum number of scheduled releases and promotions in one request. The next request
+    /// handles the rest.
     private static final int DUE_MAX = 100;
 
     private final Workspace keys;
@@ -73,11 +74,12 @@ final class ConfigWriter {
             PUBLIC_OWNERS.put(keys, PublicName.of(id), "");
         }
         SETTINGS.put(keys, id, put.settings());
-        // Clients may inherit from another namespace now.
+        // Write the row again to notify clients, because they may now inherit from another namespace.
         CURRENT.put(keys, id, reader.current(id));
     }
 
-    /// The timers are indexes, so each ends with the change of its draft or canary.
+    /// Executes the scheduled releases and promotions that are due. Their timers are index rows, so
+    /// each timer is removed automatically when its draft or canary changes.
     private void runDue() {
         var allDue = Stream.of(DUE_DRAFTS, DUE_CANARIES)
                 .flatMap(timers -> timers.all().through(keys.timeMillis()).keys(keys, DUE_MAX).stream())

@@ -46,7 +46,7 @@ final class DraftWriter {
         }
         put(new Draft(id, keys.nextRevision(), save.file(), save.base(), authors, note, List.of(), null, ""));
         if (!CURRENT.contains(keys, id)) {
-            // So that it is listed.
+            // Create the namespace's row, so that it appears in lists.
             CURRENT.put(keys, id, CurrentReleases.NONE);
         }
     }
@@ -112,7 +112,8 @@ final class DraftWriter {
         DRAFTS.delete(keys, draft.namespace());
     }
 
-    /// Releases a draft whose time has come, or records why that is not possible any more.
+    /// Releases a draft whose scheduled time has come. If that is no longer allowed, cancels the
+    /// schedule and records the reason in the draft.
     void runDue(NamespaceId id) {
         var draft = draft(id, ConfigOperation.ANY);
         var schedule = Objects.requireNonNull(draft.schedule());

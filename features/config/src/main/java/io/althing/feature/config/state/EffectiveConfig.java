@@ -7,25 +7,28 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/// What a client gets for a namespace.
+/// The configuration that one client receives for a namespace, after clusters, canaries and
+/// inheritance have been resolved.
 ///
-/// @param sources the releases that it consists of: that of the namespace first, then those that it
-///     inherits from. At least one; only one unless all are properties. Each has the file that the
-///     client gets, which for a canary includes later releases for all clients
-/// @param version another one whenever the file is another one, for clients that ask whether theirs
-///     is current
-/// @param revision of the last change that concerns the client: see [ConfigReader#revision]
+/// @param sources the releases that contribute: first the namespace's own, then those that it
+///     inherits from. There is at least one, and there are several only if all are properties
+///     files. For a canary, the file includes later releases to all clients
+/// @param version a text that changes whenever the file changes, so that a client can ask whether
+///     its copy is current
+/// @param revision the revision of the latest change that may affect the client: see
+///     [ConfigReader#revision]
 public record EffectiveConfig(List<Release> sources, String version, long revision) {
     public EffectiveConfig {
         sources = List.copyOf(sources);
     }
 
-    /// The release of the namespace itself; that of its parent if it has none. Clients report it.
+    /// Returns the namespace's own release or, if it has none, the nearest inherited release. This
+    /// is the release that clients report.
     public Release release() {
         return sources.getFirst();
     }
 
-    /// The file with all inherited items. Builds it with each call.
+    /// Returns the file including all inherited items. The file is built anew on each call.
     public NamespaceFile file() {
         var file = release().file();
         if (file.format() != FileFormat.PROPERTIES || sources.size() == 1) {
@@ -38,7 +41,8 @@ public record EffectiveConfig(List<Release> sources, String version, long revisi
         return file.withText(PropertiesText.withItems(file.text(), items));
     }
 
-    /// Returns this configuration with changed sources, such as with secrets in the clear.
+    /// Returns a copy in which `change` has been applied to each source, for example to decrypt its
+    /// secrets.
     public EffectiveConfig map(UnaryOperator<Release> change) {
         return new EffectiveConfig(sources.stream().map(change).toList(), version, revision);
     }

@@ -14,14 +14,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Finds how a stored name is spelled, for protocols that do not distinguish upper from lower case
-/// of the letters A to Z. The spelling that is asked for is preferred.
+/// Finds the stored spelling of a name, for protocols that ignore the case of the letters A to Z.
+/// If several spellings are stored, the requested one is preferred.
 ///
-/// It needs no index: each read skips from a spelling to the next stored key, and from there to the
-/// next spelling. It serves reads and is not used while the log is applied.
+/// The search needs no index. It alternates between reading the first stored key at or after a
+/// candidate spelling, and computing the first spelling at or after that key. It is used only for
+/// reads, never while the log is applied.
 public final class NameSpelling {
-    /// Of one search, which reads one key for each place where other names branch off. If there are
-    /// more of those, only the spelling that is asked for is found.
+    /// The maximum number of keys that one search reads. A search reads about one key for each
+    /// position at which other stored names diverge from the name. If it needs more reads, it finds
+    /// only the exact spelling that was requested.
     private static final int READS_MAX = 128;
 
     private static final int CASE_BIT = 0x20;
@@ -32,10 +34,11 @@ public final class NameSpelling {
         this.keys = keys;
     }
 
-    /// Returns the spelling of an application, environment, cluster or namespace; empty if there is
-    /// none with this name.
+    /// Returns the stored spelling of the name of an application, environment, cluster or
+    /// namespace; empty if no spelling of it is stored.
     ///
-    /// @param before the names in front of it, from the organisation on, spelled as they are stored
+    /// @param before the preceding names of the path, starting with the organisation, in their
+    ///     stored spelling
     public Optional<String> of(List<String> before, String name) {
         return find(CURRENT, before, name, id -> id.names().get(before.size()));
     }
@@ -54,7 +57,10 @@ public final class NameSpelling {
                         .findFirst());
     }
 
-    /// @param ceiling returns the first stored name from a text on, in the order of UTF-8
+    /// Returns the stored spelling of a name; empty if none is found.
+    ///
+    /// @param ceiling returns the first stored name that is not less than its argument, in UTF-8
+    ///     byte order
     static Optional<String> find(String name, Function<String, Optional<String>> ceiling) {
         if (!NamespaceId.isName(name)) {
             return Optional.empty();
@@ -76,13 +82,14 @@ public final class NameSpelling {
         return Optional.empty();
     }
 
-    /// Names have no zero, so none begins with another one that ends with it.
+    /// Returns the name's bytes followed by a zero byte. Names contain no zero, so no terminated
+    /// name is a prefix of another.
     private static byte[] terminated(String name) {
         return (name + '\0').getBytes(StandardCharsets.UTF_8);
     }
 
-    /// Changes the key to its first spelling that the stored key begins with, or that follows the
-    /// stored key. Returns false if there is none.
+    /// Changes the case of the letters in `key` to give the first spelling that is not less than
+    /// `stored`. Returns false if there is no such spelling.
     private static boolean skipTo(byte[] stored, byte[] key) {
         toUpperCase(key, 0);
         int at = 0;

@@ -10,11 +10,13 @@ import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Files of the format [io.althing.feature.config.state.model.FileFormat#PROPERTIES].
+/// Parses and edits files of the format
+/// [io.althing.feature.config.state.model.FileFormat#PROPERTIES]. An *item* is one key with its
+/// value.
 public final class PropertiesText {
     private PropertiesText() {}
 
-    /// The items of a file.
+    /// Parses a properties file and returns its items.
     ///
     /// @throws IllegalArgumentException for a malformed escape of the form `\\uXXXX`
     public static SortedMap<String, String> parse(String text) {
@@ -35,8 +37,9 @@ public final class PropertiesText {
         return items;
     }
 
-    /// Returns the file with exactly these items. Lines of items that stay the same, and comments,
-    /// are kept; new items come last.
+    /// Edits a file so that it has exactly these items. Comments and the lines of unchanged items
+    /// are kept, and new items are appended. If unusual line breaks prevent such an edit, the file
+    /// is generated anew from the items.
     public static String withItems(String text, SortedMap<String, String> items) {
         if (parse(text).equals(items)) {
             return text;
@@ -47,13 +50,14 @@ public final class PropertiesText {
                 return edited;
             }
         } catch (IllegalArgumentException _) {
-            // An escape continues on the next line.
+            // This happens if an escape continues on the next line.
         }
-        // Carriage returns alone end lines, too.
+        // The edit failed, for example because lines end with only a carriage return. Generate a new file.
         return text(items);
     }
 
-    /// Returns another result than wanted, or throws an exception, for some unusual ends of lines.
+    /// Edits the file line by line. For some unusual line breaks the result is wrong or an
+    /// exception is thrown, so the caller must verify it.
     private static String edit(String text, SortedMap<String, String> items) {
         var missing = new TreeMap<>(items);
         var result = new StringBuilder(text.length() + 64);
@@ -76,7 +80,8 @@ public final class PropertiesText {
         return result.toString();
     }
 
-    /// Applies the items that differ between two files to a third one.
+    /// Returns the file `onto` with all items added, changed or removed that differ between
+    /// `before` and `after`.
     public static String rebase(String before, String after, String onto) {
         var old = parse(before);
         var changed = parse(after);
@@ -90,14 +95,15 @@ public final class PropertiesText {
         return withItems(onto, items);
     }
 
-    /// A file with these items only.
+    /// Returns the text of a file that contains only these items.
     public static String text(SortedMap<String, String> items) {
         var result = new StringBuilder();
         items.forEach((key, value) -> result.append(line(key, value)));
         return result.toString();
     }
 
-    /// Lines with their ends. An item that continues on the next lines is one of them.
+    /// Splits a text into logical lines, including their line breaks. An item that continues over
+    /// several lines is one logical line.
     private static List<String> logicalLines(String text) {
         var lines = new ArrayList<String>();
         int from = 0;
@@ -117,8 +123,11 @@ public final class PropertiesText {
         return lines;
     }
 
+    /// Returns whether the line that ends at `end` is continued on the next line by a trailing
+    /// backslash.
+    ///
     /// @param from where the logical line begins
-    /// @param lineFrom where the last natural line of it begins
+    /// @param lineFrom where the last physical line of the logical line begins
     private static boolean isContinued(String text, int from, int lineFrom, int end) {
         if (from == lineFrom) {
             String start = text.substring(from, end).stripLeading();
@@ -134,7 +143,7 @@ public final class PropertiesText {
         return backslashes % 2 == 1;
     }
 
-    /// The line of an item, with its end.
+    /// Formats one item as a line, including the line break.
     private static String line(String key, String value) {
         return escaped(key, true) + "=" + escaped(value, false) + "\n";
     }

@@ -17,9 +17,10 @@ import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Makes releases and decides which of them clients get.
+/// Creates releases, makes them current, and deletes old ones.
 final class ReleaseWriter {
-    /// All members stand still while they delete. The rest follows with the next release.
+    /// The maximum number of old releases that one new release deletes, because members can apply
+    /// nothing else meanwhile. The next release deletes more.
     private static final int DELETED_MAX = 1_000;
 
     private final Workspace keys;
@@ -42,7 +43,8 @@ final class ReleaseWriter {
         releaseToAll(id, ReleaseKind.PUBLISHED, 0, publish.file(), authors(), note);
     }
 
-    /// Canaries were not meant for all clients, and a removal has no file.
+    /// Releases the file of an earlier release again. That release must not be a canary, which was
+    /// not meant for all clients, or a removal, which has no file.
     void rollBack(ConfigOperation.RollBack rollBack) {
         var id = rollBack.namespace();
         checkRelease(id, rollBack.ifRelease());
@@ -69,7 +71,11 @@ final class ReleaseWriter {
         ConfigRefusal.checkRevision(id, reader.current(id).release(), ifRelease);
     }
 
-    /// @param checkedSettings the revision of the settings with whose schema the file was checked
+    /// Checks the syntax of a file, and that it was validated against the namespace's current JSON
+    /// Schema.
+    ///
+    /// @param checkedSettings the revision of the settings whose schema was used to validate the
+    ///     file
     void checkFile(NamespaceId id, NamespaceFile file, long checkedSettings) {
         checkSyntax(id, file);
         if (!reader.settings(id).schema().isEmpty() && checkedSettings != reader.settingsRevision(id)) {
@@ -77,7 +83,8 @@ final class ReleaseWriter {
         }
     }
 
-    /// Properties are read as items later.
+    /// Rejects a properties file that cannot be parsed, because inheritance and canaries will need
+    /// its items. Other formats are not checked.
     void checkSyntax(NamespaceId id, NamespaceFile file) {
         if (file.format() != FileFormat.PROPERTIES) {
             return;
@@ -92,8 +99,8 @@ final class ReleaseWriter {
         }
     }
 
-    /// Returns whether this request has released the namespace. The revision identifies a release, so
-    /// there cannot be another one.
+    /// Returns whether the namespace already has a release with the revision of this request. A
+    /// release is identified by its revision, so there cannot be a second one.
     boolean isReleasedNow(NamespaceId id) {
         return RELEASES.contains(keys, ReleaseKey.of(id, keys.nextRevision()));
     }
@@ -116,9 +123,9 @@ final class ReleaseWriter {
         deleteOldReleases(id, current);
     }
 
-    /// Adds a release that no client gets yet.
+    /// Adds a release to the history without making it current.
     ///
-    /// @return its revision
+    /// @return the revision of the release
     long add(
             NamespaceId id,
             ReleaseKind kind,
@@ -135,7 +142,8 @@ final class ReleaseWriter {
         return revision;
     }
 
-    /// Keeps those that are still in use, whatever their number.
+    /// Deletes the releases that exceed the namespace's `releasesKept`. The current release, the
+    /// canaries with their bases, and the base of the draft are always kept.
     private void deleteOldReleases(NamespaceId id, CurrentReleases current) {
         int kept = reader.settings(id).releasesKept();
         var history = RELEASES.where(id);

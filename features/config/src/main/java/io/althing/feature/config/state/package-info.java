@@ -1,5 +1,5 @@
-/// Configuration of programs: drafts, reviews, releases, canaries, and which client has which
-/// release. One record serves the clients of all protocols: Apollo's, Nacos', and the SDK.
+/// Contains the replicated state of the configuration: drafts, reviews, releases, canaries, and
+/// which client has which release. The same data serves the clients of Apollo, Nacos and the SDK.
 @NullMarked
 package io.althing.feature.config.state;
 

@@ -30,12 +30,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Replays the history of the configuration: the invariants of the module hold, each confirmed
-/// request took effect and each refused one did not, each file was released once and under the
-/// conditions of its request, clients get what a simple model says and are notified of it, and no
-/// key for secrets is lost.
+/// Replays the history of the configuration and checks that:
+///
+/// - the invariants of the state machine hold;
+/// - each confirmed request took effect, and each rejected request did not;
+/// - each file was released at most once, and only under the conditions of its request;
+/// - clients receive what a simple model predicts, and are notified when it changes;
+/// - no data key for secrets is lost.
 public final class ConfigCheck {
-    /// The invariants concern all keys, so their check takes long.
+    /// The invariants are checked only at every 16th revision, because checking them reads all
+    /// keys.
     private static final int REVISIONS_PER_CHECK = 16;
 
     private static final List<ConfigClient> CLIENTS = List.of(ConfigClient.NONE, ConfigUsers.TESTER);
@@ -56,15 +60,15 @@ public final class ConfigCheck {
         this.requests = requests;
     }
 
-    /// How many facts were checked.
+    /// Returns the number of facts that were checked.
     public long checked() {
         return checked;
     }
 
-    /// A namespace at one revision.
+    /// The state of a namespace at one revision.
     ///
-    /// @param canaries the items of each canary, by its release
-    /// @param dataKeys decrypted, by number
+    /// @param canaries the items of each canary, keyed by the canary's release
+    /// @param dataKeys the decrypted data keys, ordered by number
     private record Seen(
             NamespaceId id,
             CurrentReleases current,
@@ -74,7 +78,9 @@ public final class ConfigCheck {
             List<ClientView> clients,
             List<Bytes> dataKeys) {}
 
-    /// @param changes what the client watches
+    /// What one client sees of a namespace.
+    ///
+    /// @param changes the ranges that the client watches
     private record ClientView(SortedMap<String, String> items, String version, long revision, List<KeyRange> changes) {}
 
     private Seen see(NamespaceId id) {
@@ -106,6 +112,8 @@ public final class ConfigCheck {
         return PropertiesText.parse(file.text());
     }
 
+    /// Checks the recorded calls against the history.
+    ///
     /// @throws AssertionError if a guarantee is violated
     public void check(List<RecordedCall> calls) {
         for (RecordedCall call : calls) {
@@ -181,7 +189,8 @@ public final class ConfigCheck {
         return Objects.requireNonNull(items(file).get("id"));
     }
 
-    /// Each file is released once, and only as its request wants it.
+    /// Checks that a new release is allowed: its file was not released before, and the conditions
+    /// of its request held.
     private void checkRelease(Seen before, Release release) {
         long current = before.current.release();
         var items = items(release.file());
@@ -190,7 +199,7 @@ public final class ConfigCheck {
             case CANARY -> released.add(sentId(release.file()));
             case ROLLBACK -> {
                 var source = reader.release(release.namespace(), release.source());
-                // The history may be short.
+                // The source may already have been deleted from the history.
                 yield source == null || source.file().equals(release.file());
             }
             case PROMOTION -> items.equals(before.canaries.get(release.source()));
@@ -244,7 +253,7 @@ public final class ConfigCheck {
                 () -> client + " is not notified of revision " + revision + " of " + id);
     }
 
-    /// What a client gets, by a simple model.
+    /// Returns the items that a client must receive, according to a simple model.
     private SortedMap<String, String> expected(NamespaceId id, ConfigClient client) {
         var items = new TreeMap<String, String>();
         var parent = reader.settings(id).parent();
@@ -274,7 +283,8 @@ public final class ConfigCheck {
         return items(Objects.requireNonNull(reader.release(id, release)).file());
     }
 
-    /// The items of the current release, with what the canary has changed.
+    /// Returns the items that the clients of a canary must receive: the current release plus the
+    /// canary's changes.
     private SortedMap<String, String> ofCanary(NamespaceId id, Canary canary, long current) {
         var changed = ofRelease(id, canary.release());
         if (canary.base() == 0 || current == 0) {

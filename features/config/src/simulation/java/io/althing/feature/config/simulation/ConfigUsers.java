@@ -29,18 +29,18 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Editors, reviewers and programs that use a few namespaces of the configuration. Each file has
-/// the item `id`, which no other file has.
+/// Generates the requests of editors, reviewers and programs that use a few namespaces. Each
+/// generated file has an item `id` with a unique value.
 public final class ConfigUsers implements ModuleWorkload {
     private static final NamespaceId ORDERS = NamespaceId.of("orders", "application");
     private static final NamespaceId COMMON = NamespaceId.of("platform", "common");
     public static final List<NamespaceId> NAMESPACES = List.of(ORDERS, ORDERS.inCluster("east"), COMMON);
 
-    /// Gets every canary.
+    /// A client that matches every canary.
     public static final ConfigClient TESTER = new ConfigClient("tester", "10.0.0.7", "", Collections.emptySortedSet());
 
-    /// The item `id` begins with it in files that a request releases although a later operation of
-    /// it is refused.
+    /// The prefix of the item `id` in files that must never be released, because a later operation
+    /// of the same request is rejected.
     public static final String REFUSED = "refused";
 
     private static final String CANARY = "canary";
@@ -56,30 +56,32 @@ public final class ConfigUsers implements ModuleWorkload {
 
     private final Map<String, ConfigOperation> files = new TreeMap<>();
 
-    /// For the revision of a draft, the earliest time for which a client has requested its release.
+    /// The earliest time for which a client has requested the release of a draft, keyed by the
+    /// draft's revision.
     private final Map<Long, Long> releaseMillis = new TreeMap<>();
 
     private long lastId;
     private long lastLease = 1L << 42;
 
-    /// @param clock the time of the cluster
+    /// @param clock returns the cluster's time in milliseconds
     public ConfigUsers(LongSupplier clock) {
         this.masterKeys = new SimulatedMasterKeys(clock, () -> false);
         this.clock = clock;
     }
 
-    /// The request that a command carries; null if it is of another workload.
+    /// Returns the request that a command carries, or null if the command belongs to another
+    /// workload.
     public @Nullable ConfigRequest request(@Nullable Command command) {
         return requests.get(command);
     }
 
-    /// The operation that has sent the file with this item `id`.
+    /// Returns the operation that sent the file whose item `id` has this value.
     public @Nullable ConfigOperation sender(String id) {
         return files.get(id);
     }
 
-    /// Whether a client has requested to release a draft at this time or before. A request for a time that is
-    /// over when it is applied releases at once.
+    /// Returns whether a client has requested the draft's release for the time `millis` or earlier.
+    /// A request for a time that has already passed releases the draft at once.
     public boolean isReleasedUntil(Draft draft, long millis) {
         Long earliest = releaseMillis.get(draft.revision());
         return earliest != null && earliest <= millis;
@@ -134,7 +136,9 @@ public final class ConfigUsers implements ModuleWorkload {
                 });
     }
 
-    /// @param kind of the item `id`
+    /// Generates a random properties file.
+    ///
+    /// @param kind the prefix of the value of its item `id`
     private NamespaceFile file(String kind, RandomGenerator random) {
         var text = new StringBuilder("id=" + kind + ++lastId + "\n");
         for (char item = 'a'; item < 'e'; item++) {
@@ -163,7 +167,8 @@ public final class ConfigUsers implements ModuleWorkload {
                 id, new NamespaceSettings("", false, parent, approvals, releasesKept, ""), ConfigOperation.ANY);
     }
 
-    /// A member sends this before the first secret of a namespace.
+    /// Returns the operation that a member sends before it encrypts the first secret of a
+    /// namespace.
     private ConfigOperation firstDataKey(NamespaceId id, RandomGenerator random) {
         try {
             return new ConfigOperation.PutDataKey(id, new Secrets(masterKeys, random).newKey(1), 0);

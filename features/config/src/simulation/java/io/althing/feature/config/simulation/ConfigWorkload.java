@@ -17,23 +17,26 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Editors and readers of configuration, and master keys that change. The members' controllers report
-/// what readers were sent. A run ends only when they have released what is due and rotated the keys.
+/// Simulates editors and readers of configuration, and master keys that change. The members'
+/// controllers report which releases were sent to readers. A run ends only after the controllers
+/// have executed all due releases and rotated all data keys.
 final class ConfigWorkload implements Workload {
     private static final int FIRST_CLIENT = 301;
     private static final ConfigPeriods PERIODS =
             new ConfigPeriods(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(5));
 
-    /// The master keys fail once in so many uses, until the faults are healed.
+    /// On average, one in this many uses of the master keys fails, until the simulator stops
+    /// injecting faults.
     private static final int USES_PER_FAILURE = 10;
 
     private final WorkloadContext context;
     private final ConfigUsers requests;
 
-    /// The collection of each member's current process, by the id of the member.
+    /// The [SentReleases] of each member's current process, keyed by member id.
     private final Map<Long, SentReleases> sent = new TreeMap<>();
 
-    /// The cluster's time when the faults were healed. The master key stays the same from then on.
+    /// The cluster's time at which the simulator stopped injecting faults. The master key no longer
+    /// changes after that.
     private long calmMillis = Long.MAX_VALUE;
 
     ConfigWorkload(WorkloadContext context) {
@@ -63,7 +66,8 @@ final class ConfigWorkload implements Workload {
         new ModuleClients(context.scheduler(), context.recorder(), this::next, FIRST_CLIENT, clients).start();
     }
 
-    /// Before each request, a program reads a file over a protocol without reports.
+    /// Returns the next request. Before that, it simulates a program that reads a file over a
+    /// protocol without reports.
     private Command next(StoreView store, RandomGenerator random) {
         context.recorder().anyMember(random).ifPresent(member -> {
             var id = ConfigUsers.NAMESPACES.get(random.nextInt(ConfigUsers.NAMESPACES.size()));

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/// Master keys of which another one becomes the current one every few seconds.
+/// Fake master keys whose current key changes every three seconds.
 ///
-/// @param clock in milliseconds
+/// @param clock returns the time in milliseconds
 /// @param isFailing returns whether the next use of a key fails
 record SimulatedMasterKeys(LongSupplier clock, BooleanSupplier isFailing) implements MasterKeys {
     private static final long CHANGE_MILLIS = 3_000;
@@ -32,7 +32,7 @@ record SimulatedMasterKeys(LongSupplier clock, BooleanSupplier isFailing) implem
         return wrap(masterKey, wrapped);
     }
 
-    /// Returns the key with which secrets are encrypted.
+    /// Returns the decrypted bytes of a data key.
     static Bytes clear(DataKey key) {
         return Bytes.wrap(flip(key.masterKey(), key.wrapped().array()));
     }

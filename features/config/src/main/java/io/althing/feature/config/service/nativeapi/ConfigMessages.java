@@ -18,8 +18,8 @@ import io.althing.store.auth.Caller;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Converts what requests and responses have in common. Methods that read a message throw an
-/// [IllegalArgumentException] if it is not valid.
+/// Converts between the configuration's model and the gRPC messages that several calls share.
+/// Methods that read a message throw an [IllegalArgumentException] if the message is not valid.
 final class ConfigMessages {
     private ConfigMessages() {}
 
@@ -79,7 +79,10 @@ final class ConfigMessages {
         };
     }
 
-    /// @param hasText whether the message has the text, or only the rest
+    /// Converts a file to its message.
+    ///
+    /// @param hasText whether to include the text; otherwise the message has only the format and
+    ///     the labels
     static ConfigFile message(NamespaceFile file, boolean hasText) {
         return ConfigFile.newBuilder()
                 .setFormat(message(file.format()))
@@ -88,7 +91,8 @@ final class ConfigMessages {
                 .build();
     }
 
-    /// A client that does not know its IP address has that of its connection.
+    /// Converts a client's description of itself. If the description has no IP address, the address
+    /// of the connection is used.
     static ConfigClient client(io.althing.api.v1.ConfigClient message, Caller caller) {
         if (message.equals(io.althing.api.v1.ConfigClient.getDefaultInstance())) {
             return ConfigClient.NONE;
@@ -107,7 +111,10 @@ final class ConfigMessages {
                 .build();
     }
 
-    /// @param requested may be another namespace than that of the release, which can be inherited
+    /// Converts the configuration that a client receives to its message.
+    ///
+    /// @param requested the namespace that the client requested; an inherited release belongs to
+    ///     another namespace
     static ClientConfig message(NamespaceId requested, EffectiveConfig config) {
         var message = ClientConfig.newBuilder()
                 .setNamespace(message(requested))

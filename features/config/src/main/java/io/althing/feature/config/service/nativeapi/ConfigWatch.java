@@ -22,9 +22,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One call of `Configs.Watch`: sends each configuration that the client does not have. It reads
-/// one at a time, and only when the client can take it, so a slow client holds no memory and gets
-/// the newest state when it reads again.
+/// Serves one `Configs.Watch` stream: it sends the client each watched configuration that differs
+/// from the one that the client has. It reads one configuration at a time, and only when the stream
+/// is ready. So nothing is buffered for a slow client, which receives the latest state when it
+/// reads again.
 final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     @Limit(of = "namespaces in one watch")
     private static final int NAMESPACES_MAX = 100;
@@ -34,7 +35,7 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     private final ServerCallStreamObserver<WatchConfigResponse> out;
     private final Consumer<ConfigWatch> onEnd;
 
-    // Guarded by this, as all fields below.
+    // This object's lock guards all fields below.
     @GuardedBy("this")
     private final Map<NamespaceId, Watched> all = new LinkedHashMap<>();
 
@@ -53,13 +54,14 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
     @GuardedBy("this")
     private boolean isOver;
 
-    /// A namespace with what the client has of it.
+    /// A watched namespace, with the version and the revision that the client has.
     private static final class Watched {
         final NamespaceId id;
         String version;
         long revision;
 
-        /// Whether the client has had a response about it, if only that there is no file.
+        /// Whether the client already knows a state of this namespace, even if only that it has no
+        /// file.
         boolean isKnown;
 
         boolean isDue = true;
@@ -168,24 +170,27 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         try {
             synchronized (this) {
                 isReading = false;
-                // The client may have removed it meanwhile.
+                // The client may have stopped watching this namespace in the meantime.
                 if (!isOver && watched.equals(all.get(watched.id))) {
                     send(watched, config);
                 }
             }
         } catch (IllegalArgumentException e) {
-            // With the inherited items, the file is too long.
+            // The file is too long once the inherited items are added.
             fail(RequestErrors.of(e));
         }
         readNext();
     }
 
-    /// @param config null if there is no file
+    /// Subscribes to the namespace after its first read, and sends the configuration unless the
+    /// client already has this version.
+    ///
+    /// @param config the configuration; null if the namespace has no file
     @GuardedBy("this")
     private void send(Watched watched, @Nullable EffectiveConfig config) {
         String version = config == null ? "" : config.version();
         if (watched.subscription == null) {
-            // Not that of the client: a cluster that was restored from a backup may not have reached it again.
+            // Do not keep the client's revision: a cluster that was restored from a backup may be behind it.
             watched.revision = config == null ? 0 : config.revision();
             watched.subscription = access.subscribe(
                     caller, watched.id, client, watched.revision, revision -> changed(watched, revision), this::fail);
@@ -205,7 +210,8 @@ final class ConfigWatch implements StreamObserver<WatchConfigRequest> {
         out.onNext(WatchConfigResponse.newBuilder().addConfigs(message).build());
     }
 
-    /// Sends an empty response if nothing was sent since the last call.
+    /// Sends an empty response as a heartbeat, if nothing was sent since the previous call of this
+    /// method.
     synchronized void sendProgress() {
         if (isIdle && !isOver && out.isReady()) {
             out.onNext(WatchConfigResponse.getDefaultInstance());

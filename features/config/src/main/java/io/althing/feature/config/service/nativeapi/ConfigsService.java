@@ -49,7 +49,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// althing.v1.Configs.
+/// Implements the gRPC service `althing.v1.Configs`, with which programs read and watch
+/// configuration, and people edit and release it.
 public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements AutoCloseable {
     private static final int PROGRESS_SECONDS = 2;
     private static final String CANARY = "canary";
@@ -80,7 +81,7 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
         return change(caller, reason, number, List.of(operation));
     }
 
-    /// @param number of the request, for repetitions
+    /// @param number the number that identifies the request across retries; 0 for none
     private CompletableFuture<ConfigChangeResponse> change(
             Caller caller, String reason, long number, List<? extends ConfigOperation> operations) {
         if (operations.isEmpty()) {
@@ -349,12 +350,12 @@ public final class ConfigsService extends ConfigsGrpc.ConfigsImplBase implements
         });
     }
 
-    /// Returns the number of clients that follow namespaces at this member.
+    /// Returns the number of open watch streams at this member.
     public int watchCount() {
         return watches.size();
     }
 
-    /// Ends the watches before a stop: their clients continue at another member.
+    /// Ends all watches before the member stops, so that their clients continue at another member.
     public void drain() {
         watches.forEach(each -> each.fail(RequestErrors.serverStopped()));
     }

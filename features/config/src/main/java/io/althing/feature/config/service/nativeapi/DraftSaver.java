@@ -18,14 +18,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Saves drafts so that no change is lost: neither that of another editor, nor a release that came
-/// after the draft began. Instead of saving, it then responds with the merged text.
+/// Saves drafts without overwriting other changes. If another editor has changed the draft, or a
+/// release was made after the draft began, nothing is saved. The response then contains the merged
+/// text, for the editor to check and save.
 record DraftSaver(ConfigAccess access) {
     private static final int ATTEMPTS = 5;
 
-    /// @param release that clients have now
-    /// @param base that the draft was made from
-    /// @param applied the revision of this request if it is repeated; else 0
+    /// The stored data that decides whether a draft can be saved.
+    ///
+    /// @param release the current release
+    /// @param base the release that the draft was made from
+    /// @param applied the revision at which this request was already applied, if it is a retry;
+    ///     otherwise 0
     private record State(
             @Nullable Draft draft,
             @Nullable Release release,
@@ -70,7 +74,7 @@ record DraftSaver(ConfigAccess access) {
                     if (state.applied != 0) {
                         return CompletableFuture.completedFuture(saved(state.applied));
                     }
-                    // An editor who has merged the latest release begins with its text.
+                    // An editor who has merged the latest release sends that release's text as the original.
                     boolean isRebased = request.getOriginal().equals(text(state.release));
                     boolean isCurrent = request.getOriginal().equals(state.draftText());
                     if (state.isOutdated() ? !isRebased : !isCurrent) {
@@ -91,8 +95,10 @@ record DraftSaver(ConfigAccess access) {
         return SaveDraftResponse.newBuilder().setDraft(revision).build();
     }
 
-    /// @param isOfDraft whether the request changes the text of the draft, so that only the release
-    ///     is missing in it
+    /// Returns a response with the editor's text merged into the latest text.
+    ///
+    /// @param isOfDraft whether the editor started from the current text of the draft, so that only
+    ///     the newer release has to be merged
     private static SaveDraftResponse merged(State state, SaveDraftRequest request, boolean isOfDraft) {
         var file = ConfigMessages.file(request.getFile());
         boolean isRelease = isOfDraft || state.draft == null;

@@ -16,8 +16,9 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/// The values of a file by their paths, such as `servers[0].port`, as Spring names them. Values
-/// stay as they are written: read as a number, the version `1.10` would become `1.1`.
+/// Flattens a file into values with Spring's property names, such as `servers[0].port`. Values are
+/// kept as the strings that were written. If they were parsed as numbers, the version `1.10` would
+/// become `1.1`.
 final class FlatValues {
     private static final int STEPS_PER_CHARACTER = 5;
 
@@ -25,8 +26,10 @@ final class FlatValues {
 
     private FlatValues() {}
 
-    /// @throws IllegalArgumentException if the file is malformed, has too many values, or is
-    ///     neither properties nor YAML nor JSON
+    /// Returns the values of a file, keyed by their property names.
+    ///
+    /// @throws IllegalArgumentException if the file is malformed, has too many values, or is not a
+    ///     properties, YAML or JSON file
     static SortedMap<String, String> of(NamespaceFile file, Steps steps) {
         steps.charge(STEPS_PER_CHARACTER * (long) file.text().length());
         return switch (file.format()) {
@@ -63,7 +66,7 @@ final class FlatValues {
                 }
             }
             case ScalarNode scalar when !scalar.getTag().equals(Tag.NULL) -> values.put(path, scalar.getValue());
-            // An empty list or value replaces that of a source with a lower priority.
+            // Keep an empty list or a null as "", because it overrides the value of a source with a lower priority.
             default -> values.put(path, "");
         }
     }

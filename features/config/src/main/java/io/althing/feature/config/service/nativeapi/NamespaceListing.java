@@ -28,14 +28,14 @@ import io.althing.platform.grpc.PageLimit;
 import io.althing.store.auth.Caller;
 import java.util.List;
 
-/// Describes namespaces to people, in one state of the store.
+/// Builds the lists, descriptions and histories of namespaces from one state of the store.
 ///
-/// @param caller gets only what it may read
+/// @param caller the caller, who receives only the data that it may read
 record NamespaceListing(ConfigAccess access, ConfigReader reader, Caller caller) {
     private static final int RELEASES = 20;
     private static final int RELEASES_MAX = 100;
 
-    /// The characters of all files in a response.
+    /// A page of the history ends as soon as its files have this many characters in total.
     private static final long TEXT_LENGTH_MAX = 8L * NamespaceFile.TEXT_LENGTH_MAX;
 
     ListNamespacesResponse list(ListNamespacesRequest request) {
@@ -87,7 +87,7 @@ record NamespaceListing(ConfigAccess access, ConfigReader reader, Caller caller)
         var response = ConfigHistoryResponse.newBuilder().setRevision(reader.storeRevision());
         long length = 0;
         while (response.getReleasesCount() < limit && length < TEXT_LENGTH_MAX) {
-            // One at a time, as files can be long.
+            // Read one release at a time, because files can be large.
             List<Release> next = reader.history(id, before, 1);
             if (next.isEmpty()) {
                 break;

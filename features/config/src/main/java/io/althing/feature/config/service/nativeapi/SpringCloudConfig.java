@@ -30,9 +30,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/// The HTTP API of Spring Cloud Config's server, `GET /config/{applications}/{profiles}[/{label}]`:
-/// profiles are environments, and the label is a cluster. As there, the application named
-/// `application` has the values that all share.
+/// Serves the HTTP API of a Spring Cloud Config server, `GET
+/// /config/{applications}/{profiles}[/{label}]`. A profile is mapped to an environment, and the
+/// label to a cluster. As in Spring Cloud Config, the application named `application` has the
+/// values that all applications share.
 public final class SpringCloudConfig {
     private static final String PATH = "/config";
     private static final String SHARED = "application";
@@ -45,9 +46,13 @@ public final class SpringCloudConfig {
     private final ConfigAccess access;
     private final TokenCallers callers;
 
-    /// @param names of the request, in its order
+    /// A parsed request.
+    ///
+    /// @param names the names of the applications, in the order of the request
     private record Query(List<String> names, List<String> profiles, String label) {
-        /// @param path after `/config/`, still encoded
+        /// Parses the path of a request.
+        ///
+        /// @param path the part of the path after `/config/`, still URL-encoded
         static Query of(String path) {
             var parts = Stream.of(path.split("/", -1)).map(UrlEncoding::path).toList();
             if (parts.size() < 2 || parts.size() > 3) {
@@ -65,7 +70,7 @@ public final class SpringCloudConfig {
                     parts.size() < 3 || parts.get(2).isEmpty() ? NamespaceId.DEFAULT : parts.get(2));
         }
 
-        /// The namespaces whose values count, those with the highest priority first.
+        /// Returns the namespaces that contribute values, the one with the highest priority first.
         List<NamespaceId> namespaces() {
             var environments = new ArrayList<>(profiles);
             Collections.reverse(environments);
@@ -125,7 +130,8 @@ public final class SpringCloudConfig {
                 }));
     }
 
-    /// The clients send a password with each request, or a token in one of two headers.
+    /// Returns the credentials of a request. Spring's clients send either a password with each
+    /// request, or a token in one of two headers.
     private static String token(HttpHeaders headers) {
         String token = TokenCallers.token(headers);
         return token.isEmpty() ? headers.get("x-config-token", "") : token;
@@ -143,7 +149,8 @@ public final class SpringCloudConfig {
                         reads.stream().flatMap(each -> each.join().stream()).toList());
     }
 
-    /// Not all users may read what all applications share.
+    /// Treats a failed read as a missing file if the namespace does not exist, or if it is the
+    /// shared one and the caller may not read it. Throws all other errors.
     private static Optional<EffectiveConfig> absent(NamespaceId id, RequestException error) {
         var code = error.kind();
         boolean isShared = id.application().equals(SHARED) && code == ErrorKind.PERMISSION_DENIED;

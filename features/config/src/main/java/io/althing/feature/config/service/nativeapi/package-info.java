@@ -1,4 +1,4 @@
-/// The configuration: the service `althing.v1.Configs`, and Spring Cloud Config's HTTP API.
+/// Implements the gRPC service `althing.v1.Configs` and the HTTP API of Spring Cloud Config.
 @NullMarked
 package io.althing.feature.config.service.nativeapi;
 

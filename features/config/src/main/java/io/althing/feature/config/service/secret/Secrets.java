@@ -31,29 +31,33 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// Encrypts and decrypts secrets in files: `{althing-encrypt}TEXT{/althing-encrypt}` becomes
-/// `{cipher:NUMBER:BASE64}`, with the number of the data key. Both stand for the text as it is
-/// written in the file, with its escapes.
+/// Encrypts and decrypts secrets in configuration files. A marked secret
+/// `{althing-encrypt}TEXT{/althing-encrypt}` becomes `{cipher:NUMBER:BASE64}`, where NUMBER
+/// identifies the data key. TEXT is encrypted exactly as it is written in the file, including its
+/// escapes.
 ///
-/// The marks have the name of the product, so that no file has them by accident: a shorter one,
-/// such as `{secret:`, occurs in Spring's placeholders and in YAML. Writers of properties, JSON and
-/// XML escape none of their characters.
+/// The marks contain the name of the product, so that no file has them by accident. A shorter mark,
+/// such as `{secret:`, occurs in Spring's placeholders and in YAML. Libraries that write
+/// properties, JSON or XML escape none of the characters in the marks.
 ///
-/// AES-256-GCM; the path of the namespace is authenticated, so a secret that is copied into another
-/// namespace cannot be read there. Any thread; methods with an `IOException` may block.
+/// The cipher is AES-256-GCM. The path of the namespace is authenticated, so a secret that is
+/// copied into another namespace cannot be decrypted there. Thread-safe; methods that declare an
+/// `IOException` may block.
 public final class Secrets {
     private static final String CLEAR_START = "{althing-encrypt}";
     private static final String CLEAR_END = "{/althing-encrypt}";
 
-    /// Also matches a secret without an end, so that a text is read only once.
+    /// Matches a marked secret. It also matches a secret without an end mark, so that the text is
+    /// scanned only once.
     private static final Pattern CLEAR =
             Pattern.compile(Pattern.quote(CLEAR_START) + "(.*?)(" + Pattern.quote(CLEAR_END) + "|\\z)", Pattern.DOTALL);
 
-    /// What begins like a mark, and is none.
+    /// Matches text that looks like a mark but is not spelled exactly like one.
     private static final Pattern MISTYPED = Pattern.compile(
             "(?!" + Pattern.quote(CLEAR_START) + "|" + Pattern.quote(CLEAR_END) + ")\\{ ?/?(?i:althing[-_ ]?encrypt)");
 
-    /// Nonce and tag alone have 38 characters. A shorter text, such as `${cipher:1:none}`, is none.
+    /// Matches an encrypted secret. The nonce and the tag alone take 38 characters, so a shorter
+    /// text such as `${cipher:1:none}` is not a secret.
     private static final Pattern ENCRYPTED = Pattern.compile("\\{cipher:([1-9][0-9]{0,8}):([A-Za-z0-9_-]{38,})}");
 
     private static final String ENCRYPTION = "AES/GCM/NoPadding";
@@ -65,25 +69,27 @@ public final class Secrets {
     private final @Nullable MasterKeys masterKeys;
     private final RandomGenerator random;
 
-    /// Decrypted data keys: a master key may be in another process.
+    /// A cache of decrypted data keys. Decrypting a key may need a call to another process that has
+    /// the master key.
     private final Map<DataKey, SecretKey> dataKeys = new ConcurrentHashMap<>();
 
-    /// @param masterKeys null for none
-    /// @param random makes keys and nonces; any thread
+    /// @param masterKeys the master keys; null if the member has none
+    /// @param random generates keys and nonces; it must be thread-safe
     public Secrets(@Nullable MasterKeys masterKeys, RandomGenerator random) {
         this.masterKeys = masterKeys;
         this.random = random;
     }
 
-    /// Opens the master keys, so that a mistake is found at the start.
+    /// Creates an instance and opens its master keys at once, so that a wrong setting is noticed at
+    /// startup.
     ///
-    /// @param setting where they are, as for `--secret-keys`; empty for none
-    /// @throws IOException if it names keys that do not exist; the message says what to do
+    /// @param setting the value of `--secret-keys`; empty for no master keys
+    /// @throws IOException if the keys do not exist; the message says what to do
     public static Secrets open(String setting) throws IOException {
         return new Secrets(setting.isEmpty() ? null : MasterKeys.open(setting), new SecureRandom());
     }
 
-    /// Returns the secrets of a member.
+    /// Returns the instance that all features and protocols of a member share.
     public static Secrets of(ProtocolContext context) {
         return context.shared(Secrets.class, _ -> new Secrets(null, new SecureRandom()));
     }
@@ -93,7 +99,9 @@ public final class Secrets {
         return masterKeys != null;
     }
 
-    /// @throws IOException if there are none; the message says what to do
+    /// Returns the master keys.
+    ///
+    /// @throws IOException if the member has none; the message says what to do
     public MasterKeys masterKeys() throws IOException {
         if (masterKeys == null) {
             throw new IOException("secrets need a master key: start each member with --secret-keys");
@@ -101,19 +109,21 @@ public final class Secrets {
         return masterKeys;
     }
 
-    /// Returns the error of a request that needed a master key in vain. Another member may have the key.
+    /// Returns the error for a request that failed because a master key could not be used. Its kind
+    /// is `UNAVAILABLE`, because another member may have the key.
     public static RequestException unavailable(NamespaceId namespace, IOException problem) {
         String text =
                 "the secrets of " + namespace.path() + " cannot be encrypted or decrypted: " + problem.getMessage();
         return RequestErrors.withReason(ErrorKind.UNAVAILABLE, text, ConfigRefusal.NO_MASTER_KEY.name());
     }
 
-    /// Whether a text has a mark of a secret that is not encrypted yet.
+    /// Returns whether a text contains the start or end mark of a secret that is not encrypted yet.
     public static boolean hasClear(String text) {
         return text.contains(CLEAR_START) || text.contains(CLEAR_END);
     }
 
-    /// Returns the number of the first line with a mistyped mark, from 1; 0 if there is none.
+    /// Returns the number of the first line that has a mistyped mark, counted from 1, or 0 if there
+    /// is none.
     public static long lineOfMistypedMark(String text) {
         var matcher = MISTYPED.matcher(text);
         return matcher.find() ? text.substring(0, matcher.end()).lines().count() : 0;
@@ -132,14 +142,14 @@ public final class Secrets {
         return ENCRYPTED.matcher(text).find();
     }
 
-    /// A new random key, encrypted with the current master key.
+    /// Generates a random data key, and returns it encrypted with the current master key.
     public DataKey newKey(long number) throws IOException {
         byte[] key = new byte[KEY_BYTES];
         random.nextBytes(key);
         return wrapped(number, key);
     }
 
-    /// Returns the key, encrypted with the current master key.
+    /// Returns the same data key, encrypted with the current master key.
     public DataKey rewrap(DataKey key) throws IOException {
         return wrapped(key.number(), key(key).getEncoded());
     }
@@ -163,10 +173,10 @@ public final class Secrets {
         return known;
     }
 
-    /// Encrypts all secrets that are in the clear.
+    /// Returns the file with all marked secrets encrypted.
     ///
-    /// @throws IllegalArgumentException if the marks are not in pairs. The message
-    ///     continues a sentence that begins with the file
+    /// @throws IllegalArgumentException if the marks are not in pairs. The message continues a
+    ///     sentence whose subject is the file
     public NamespaceFile encrypt(NamespaceId namespace, DataKey dataKey, NamespaceFile file) throws IOException {
         String text = file.text();
         var key = key(dataKey);
@@ -209,7 +219,8 @@ public final class Secrets {
         return cipher;
     }
 
-    /// Decrypts all secrets of the namespace. Those of others stay as they are.
+    /// Returns the text with all secrets of this namespace decrypted. Secrets of other namespaces
+    /// stay encrypted.
     ///
     /// @param keys all data keys of the namespace
     public String decrypt(NamespaceId namespace, List<DataKey> keys, String text) throws IOException {
@@ -222,7 +233,8 @@ public final class Secrets {
         return matcher.appendTail(result).toString();
     }
 
-    /// The encrypted secrets of the namespace in a text, in order, with what each stands for.
+    /// Finds the encrypted secrets of this namespace in a text. Returns a map from each encrypted
+    /// form to its plain text, in the order of the text. Empty secrets are omitted.
     ///
     /// @param keys all data keys of the namespace
     public Map<String, String> find(NamespaceId namespace, List<DataKey> keys, String text) throws IOException {
@@ -237,12 +249,13 @@ public final class Secrets {
         return found;
     }
 
-    /// Marks a secret for [#encrypt].
+    /// Returns the text between the marks that make [#encrypt] treat it as a secret.
     public static String clear(String text) {
         return CLEAR_START + text + CLEAR_END;
     }
 
-    /// Whether a text has encrypted secrets that are not of this namespace, or damaged.
+    /// Returns whether a text has an encrypted secret that is damaged or belongs to another
+    /// namespace.
     public boolean hasForeign(NamespaceId namespace, List<DataKey> keys, String text) throws IOException {
         var matcher = ENCRYPTED.matcher(text);
         while (matcher.find()) {

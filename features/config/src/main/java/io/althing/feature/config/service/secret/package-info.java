@@ -1,4 +1,4 @@
-/// Secrets in files of the configuration, and the keys that encrypt them.
+/// Encrypts and decrypts the secrets in configuration files, and manages the keys for them.
 @NullMarked
 package io.althing.feature.config.service.secret;
 

@@ -1,16 +1,19 @@
 package io.althing.feature.config.state.model;
 
-/// A release that some clients get before the others.
+/// A release that some clients receive before the others.
 ///
-/// @param name unique in the namespace. If several match a client, the first by name counts
-/// @param release with the file
-/// @param base the release that all clients had when it began; 0 for none. For properties, the
-///     canary consists of the differences: later releases for all clients reach its clients, too
-/// @param haltAfterFailures halted once this many clients report that they refuse it or are
-///     unhealthy with it; 0 for never
-/// @param promoteAtMillis when it is released for all clients, in milliseconds since 1970, if at
-///     least one client has applied it by then and none has failed; 0 for never
-/// @param haltReason empty while it runs. Once it is halted, its clients get what the others get
+/// @param name a name that is unique in the namespace. If several canaries match a client, the
+///     first by name applies
+/// @param release the release that has the canary's file
+/// @param base the release that was current when the canary began; 0 if there was none. For
+///     properties, the canary consists of its differences from this base, so later releases to all
+///     clients reach its clients too
+/// @param haltAfterFailures the canary is halted once this many clients report that they refuse it
+///     or are unhealthy with it; 0 for never
+/// @param promoteAtMillis when the canary is released to all clients, in milliseconds since 1970; 0
+///     for never. That requires that at least one client has applied it by then and none has failed
+/// @param haltReason why the canary was halted; empty while it is active. The clients of a halted
+///     canary receive the same file as the other clients
 public record Canary(
         String name,
         long release,

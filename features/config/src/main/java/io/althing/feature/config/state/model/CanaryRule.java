@@ -7,18 +7,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.zip.CRC32;
 
-/// Which clients get a canary: those with one of the IP addresses or labels, and a share of the
-/// others.
+/// Selects the clients that receive a canary: all clients that have one of the IP addresses or
+/// labels, plus a percentage of the other clients.
 ///
-/// @param ips `*` for all
-/// @param zones the share is one of the clients in these zones; empty for all zones
-/// @param percent 0 to 100. Clients that are in a share are also in each larger one
+/// @param ips the IP addresses of selected clients; `*` selects all clients
+/// @param zones the zones to which the percentage applies; empty for all zones
+/// @param percent a percentage from 0 to 100. Raising it keeps all clients that were already
+///     selected
 public record CanaryRule(SortedSet<String> ips, SortedSet<String> labels, SortedSet<String> zones, int percent)
         implements Validated {
     private static final String ALL = "*";
     private static final int PERCENT_MAX = 100;
 
-    /// Spreads ids that differ in their last digit only.
+    /// A multiplier that spreads the hashes of ids which differ only in their last digit.
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     public CanaryRule {
@@ -34,7 +35,10 @@ public record CanaryRule(SortedSet<String> ips, SortedSet<String> labels, Sorted
         }
     }
 
-    /// @param namespace so that not always the same clients take the risk
+    /// Returns whether the rule selects the client.
+    ///
+    /// @param namespace influences which clients are in the percentage, so that the same clients do
+    ///     not take the risk of every canary
     public boolean matches(ConfigClient client, NamespaceId namespace) {
         if (client.equals(ConfigClient.NONE)) {
             return false;

@@ -1,9 +1,9 @@
 package io.althing.feature.config.state.model;
 
-/// Who made a change, when and why.
+/// Records who made a change, when and why.
 ///
-/// @param user the authenticated user; empty while authentication is off, and for changes that the
-///     cluster makes by itself
-/// @param millis the cluster's time since 1970
-/// @param reason for people; may be empty
+/// @param user the authenticated user; empty while authentication is disabled, and for changes that
+///     the cluster makes by itself
+/// @param millis the cluster's time of the change, in milliseconds since 1970
+/// @param reason a text for people that says why the change was made; may be empty
 public record ChangeNote(String user, long millis, String reason) {}

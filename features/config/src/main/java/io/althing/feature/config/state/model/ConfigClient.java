@@ -9,14 +9,15 @@ import java.util.TreeSet;
 /// An instance of a program that reads configuration, as it describes itself. Each part may be
 /// empty.
 ///
-/// @param id the same after a restart, such as the name of a pod
-/// @param zone a data centre or availability zone. A cluster with this name is preferred to the
-///     default cluster
+/// @param id an id that stays the same after a restart, such as the name of a pod
+/// @param zone the client's data centre or availability zone. A cluster with this name is preferred
+///     to the default cluster
 public record ConfigClient(String id, String ip, String zone, SortedSet<String> labels) implements Validated {
-    /// Reads what clients get that match no canary.
+    /// A client without a description. It matches no canary.
     public static final ConfigClient NONE = new ConfigClient("", "", "", Collections.emptySortedSet());
 
-    /// Descriptions are replicated with each report, and a client that may read a file can send them.
+    /// The length is limited because the description is replicated with each report, and every
+    /// client that may read a file can send reports.
     @Limit(of = "description of a client", unit = Limit.Unit.CHARACTERS)
     public static final int LENGTH_MAX = 2_048;
 
@@ -24,7 +25,7 @@ public record ConfigClient(String id, String ip, String zone, SortedSet<String> 
         labels = Collections.unmodifiableSortedSet(new TreeSet<>(labels));
     }
 
-    /// Returns the client that a request describes.
+    /// Validates the description from a request, and returns it as a client.
     ///
     /// @throws IllegalArgumentException if the id has control characters
     public static ConfigClient checked(String id, String ip, String zone, SortedSet<String> labels) {

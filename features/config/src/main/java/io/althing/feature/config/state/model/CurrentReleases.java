@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Which releases of a namespace its clients get.
+/// The releases of a namespace that its clients currently receive.
 ///
-/// @param release for clients that match no canary; 0 for none
-/// @param canaries by name
+/// @param release the release for clients that match no canary; 0 if there is none
+/// @param canaries the canaries, ordered by name
 public record CurrentReleases(long release, List<Canary> canaries) {
     public static final CurrentReleases NONE = new CurrentReleases(0, List.of());
 

@@ -3,17 +3,19 @@ package io.althing.feature.config.state.model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The next release of a namespace while people edit it. Each namespace has at most one.
+/// The next release of a namespace while people edit and review it. Each namespace has at most one
+/// draft.
 ///
-/// @param revision of the last change of the file: approvals and releases name it
-/// @param base the release that it was made from; 0 for none. It can be released only while this is
-///     the current one, so that no change is lost
-/// @param authors the users who have edited it: none of them can approve it
-/// @param note the last edit
-/// @param reviews of this revision; one for each reviewer
-/// @param schedule null if its release is not scheduled
-/// @param problem why it was not released as scheduled: the name of a
-///     `io.althing.feature.config.state.ConfigRefusal`; empty for none
+/// @param revision the revision at which the file was last saved; reviews and releases must name
+///     this revision
+/// @param base the release that the draft was made from; 0 if there was none. The draft can be
+///     released only while its base is the current release, so that no change is lost
+/// @param authors the users who have edited the draft; none of them may review it
+/// @param note who last edited the draft, when and why
+/// @param reviews the reviews of this revision of the draft, one for each reviewer
+/// @param schedule the scheduled release; null if none is scheduled
+/// @param problem why a scheduled release failed, as the name of a
+///     `io.althing.feature.config.state.ConfigRefusal`; empty if none failed
 public record Draft(
         NamespaceId namespace,
         long revision,
@@ -29,7 +31,7 @@ public record Draft(
         reviews = List.copyOf(reviews);
     }
 
-    /// Whether enough reviewers have approved it, and none has rejected it.
+    /// Returns whether enough reviewers have approved the draft, and none has rejected it.
     public boolean isApproved(int approvalsNeeded) {
         return reviews.size() >= approvalsNeeded && reviews.stream().allMatch(DraftReview::isApproval);
     }
@@ -38,7 +40,9 @@ public record Draft(
         return new Draft(namespace, revision, file, base, authors, note, others, schedule, problem);
     }
 
-    /// @param why it was not released as scheduled; empty for a new schedule
+    /// Returns a copy with another schedule.
+    ///
+    /// @param why the reason why the scheduled release failed; empty when a new schedule is set
     public Draft withSchedule(@Nullable ScheduledRelease other, String why) {
         return new Draft(namespace, revision, file, base, authors, note, reviews, other, why);
     }

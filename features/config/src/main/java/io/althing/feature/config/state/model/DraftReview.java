@@ -1,7 +1,7 @@
 package io.althing.feature.config.state.model;
 
-/// What a reviewer decided about a draft.
+/// One reviewer's decision about a draft.
 ///
-/// @param isApproval false if the draft is rejected
-/// @param note with the reviewer and the comment
+/// @param isApproval true if the reviewer approves the draft; false if the reviewer rejects it
+/// @param note the reviewer, the time and the comment
 public record DraftReview(boolean isApproval, ChangeNote note) {}

@@ -2,8 +2,8 @@ package io.althing.feature.config.state.model;
 
 /// The syntax of a file.
 public enum FileFormat {
-    /// Java properties. Only these have items: a namespace inherits single ones, and a canary
-    /// changes single ones.
+    /// Java properties. Only this format is divided into items, which a namespace can inherit and a
+    /// canary can change one by one.
     PROPERTIES,
     YAML,
     JSON,

@@ -6,11 +6,12 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The content of a namespace, exactly as it was written. Secrets in the text are encrypted.
+/// The content of a namespace. The text is exactly as it was written, except that secrets are
+/// stored encrypted.
 ///
-/// @param labels what protocols keep beside the text, such as Nacos' `encryptedDataKey`
+/// @param labels metadata that protocols store with the text, such as Nacos' `encryptedDataKey`
 public record NamespaceFile(FileFormat format, String text, SortedMap<String, String> labels) implements Validated {
-    /// A request must fit into one log entry.
+    /// The length is limited because a request must fit into one log entry.
     @Limit(of = "configuration file", unit = Limit.Unit.CHARACTERS)
     public static final int TEXT_LENGTH_MAX = 1 << 20;
 
@@ -22,6 +23,8 @@ public record NamespaceFile(FileFormat format, String text, SortedMap<String, St
         this(format, text, Collections.emptySortedMap());
     }
 
+    /// Returns a copy with another text.
+    ///
     /// @throws IllegalArgumentException if the text is longer than 1,048,576 characters
     public NamespaceFile withText(String other) {
         var file = new NamespaceFile(format, other, labels);

@@ -16,13 +16,13 @@ import java.util.List;
 /// | name | namespace, without `.properties` | dataId |
 public record NamespaceId(String organisation, String application, String environment, String cluster, String name)
         implements Validated {
-    /// The organisation, environment and cluster of requests that name none.
+    /// The name of the organisation, environment or cluster when a request does not specify it.
     public static final String DEFAULT = "default";
 
     @Limit(of = "each part of the name of a namespace", unit = Limit.Unit.CHARACTERS)
     private static final int NAME_LENGTH_MAX = 256;
 
-    /// Returns the namespace that a request names.
+    /// Validates the names from a request, and returns the namespace.
     ///
     /// @throws IllegalArgumentException if a part is empty, longer than 256 characters, or has a
     ///     slash or control characters
@@ -42,7 +42,8 @@ public record NamespaceId(String organisation, String application, String enviro
         check("namespace", name);
     }
 
-    /// Returns whether a text can be one of the names. Half of a surrogate pair would be stored as `?`.
+    /// Returns whether a text is valid as one of the five names. An unpaired surrogate is not
+    /// allowed, because it would be stored as `?`.
     public static boolean isName(String text) {
         return !text.isEmpty()
                 && text.length() <= NAME_LENGTH_MAX
@@ -69,12 +70,12 @@ public record NamespaceId(String organisation, String application, String enviro
         return new NamespaceId(organisation, application, environment, other, name);
     }
 
-    /// Returns the five names, from the organisation on.
+    /// Returns the five names in order, starting with the organisation.
     public List<String> names() {
         return List.of(organisation, application, environment, cluster, name);
     }
 
-    /// Returns the name for permissions, the audit log and people:
+    /// Returns the full name that permissions, the audit log and messages use:
     /// `organisation/application/environment/cluster/name`.
     public String path() {
         return String.join("/", organisation, application, environment, cluster, name);

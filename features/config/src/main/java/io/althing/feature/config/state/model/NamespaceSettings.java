@@ -4,14 +4,14 @@ import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Limit;
 import org.jspecify.annotations.Nullable;
 
-/// Rules of a namespace. They apply to it in all clusters.
+/// The settings of a namespace. They apply to the namespace in all clusters.
 ///
-/// @param isPublic whether a namespace with the same name of another application inherits from it,
-///     within the organisation and environment
-/// @param parent whose items apply where the namespace has none; if it has no file at all, it has
-///     the file of the parent. Null for none
-/// @param approvals how many users must approve a draft before its release
-/// @param releasesKept how many releases the history has at least; 0 for all
+/// @param isPublic whether the namespaces with the same name in other applications inherit from
+///     this one, within the same organisation and environment
+/// @param parent the namespace to inherit from, or null. The parent's items apply where this
+///     namespace has no such item. If this namespace has no file at all, the parent's file applies
+/// @param approvals how many users must approve a draft before it can be released
+/// @param releasesKept how many of the latest releases the history keeps at least; 0 keeps all
 /// @param schema a JSON Schema that files must comply with; empty for none
 public record NamespaceSettings(
         String description,

@@ -2,11 +2,11 @@ package io.althing.feature.config.state.model;
 
 import java.util.List;
 
-/// A version of a namespace. It never changes.
+/// An immutable version of a namespace's file.
 ///
-/// @param revision identifies it within the namespace. Releases of one request have the same
-///     revision
-/// @param source the release whose file this one has; 0 for a file of its own
+/// @param revision the revision that created the release, which identifies it within the namespace.
+///     All releases of one request have the same revision
+/// @param source for a rollback or a promotion, the release that the file came from; otherwise 0
 /// @param authors the users who wrote the file
 /// @param note who released it, when and why
 public record Release(

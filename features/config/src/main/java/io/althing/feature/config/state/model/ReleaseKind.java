@@ -1,14 +1,14 @@
 package io.althing.feature.config.state.model;
 
-/// How a release came about.
+/// The way in which a release was created.
 public enum ReleaseKind {
     PUBLISHED,
-    /// Has the file of an earlier release.
+    /// The file of an earlier release was released again.
     ROLLBACK,
-    /// For some clients only.
+    /// The file was released only to the clients of a canary.
     CANARY,
-    /// Has the file of a canary, for all clients.
+    /// The file of a canary was released to all clients.
     PROMOTION,
-    /// The namespace has no file from then on.
+    /// The namespace's file was removed.
     REMOVAL
 }

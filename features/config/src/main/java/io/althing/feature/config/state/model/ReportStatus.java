@@ -1,13 +1,14 @@
 package io.althing.feature.config.state.model;
 
-/// What became of a release at a client.
+/// The outcome of a release at one client.
 public enum ReportStatus {
-    /// It was sent to the client, whose protocol cannot confirm more.
+    /// The release was sent to the client. The client's protocol has no way to confirm that it was
+    /// applied.
     SENT,
     APPLIED,
-    /// The client keeps the release that it had.
+    /// The client rejected the release, and keeps its previous one.
     REFUSED,
-    /// The client applied it, and has a problem since then.
+    /// The client applied the release, and has had a problem since then.
     UNHEALTHY;
 
     public boolean isFailure() {

@@ -1,8 +1,9 @@
 package io.althing.feature.config.state.model;
 
-/// When a draft is released.
+/// The scheduled release of a draft.
 ///
-/// @param atMillis since 1970
-/// @param checkedSettings the revision of the settings with whose JSON Schema the file was checked
-/// @param note who decided it, when and why
+/// @param atMillis the time of the release, in milliseconds since 1970
+/// @param checkedSettings the revision of the settings whose JSON Schema was used to validate the
+///     file
+/// @param note who scheduled the release, when and why
 public record ScheduledRelease(long atMillis, long checkedSettings, ChangeNote note) {}

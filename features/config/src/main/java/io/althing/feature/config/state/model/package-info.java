@@ -1,5 +1,5 @@
-/// What the configuration consists of: namespaces, files, drafts, releases, canaries, and the
-/// clients that read them. Immutable; an object that exists is valid.
+/// Defines the values of the configuration: namespaces, files, drafts, releases, canaries, and the
+/// clients that read them. All types are immutable.
 @NullMarked
 package io.althing.feature.config.state.model;
 
