@@ -28,9 +28,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Serves Seata's clients.
+/// The running Seata protocol of one member. It sets up client connections and starts the
+/// controllers that call applications and register the member as a coordinator.
 final class SeataProtocol implements Protocol {
-    /// Clients send a heartbeat after 5 s without a request.
+    /// A connection that is silent for this long is closed. Healthy clients send a heartbeat after
+    /// 5 seconds without a request.
     @Limit(of = "idle connection", unit = Limit.Unit.SECONDS, beyond = "it is closed")
     private static final int IDLE_SECONDS_MAX = 60;
 
@@ -55,8 +57,9 @@ final class SeataProtocol implements Protocol {
         }
     }
 
-    /// Clients do not retry most requests, so this member serves until they have learned that it has left
-    /// the registries. They do not confirm that, so the wait has a fixed length, as in Seata's server.
+    /// Removes this member from the registries, and keeps serving for two more seconds if it has
+    /// had clients. Clients do not retry most requests, so they need time to notice the removal.
+    /// They do not confirm it, so the wait has a fixed length, as in Seata's server.
     @Override
     public void deregister() {
         controllers.stop(REGISTRATION);

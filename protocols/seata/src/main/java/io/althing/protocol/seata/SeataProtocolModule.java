@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The name and the settings of the protocol.
+/// Declares the name, the settings and the port of the Seata protocol, and starts the protocol.
 public final class SeataProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 8091, "where Seata's clients connect");

@@ -29,7 +29,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Serves ZooKeeper's clients.
+/// The running ZooKeeper protocol of one member. It sets up client connections, the admin commands
+/// over HTTP, and the metrics.
 final class ZooKeeperProtocol implements Protocol {
     private static final int RESPONSES_PER_FLUSH = 256;
     private static final Duration LEADER_CHECK_INTERVAL = Duration.ofMillis(250);
@@ -81,7 +82,7 @@ final class ZooKeeperProtocol implements Protocol {
 
     @Override
     public List<HttpRoute> httpRoutes() {
-        // Each command has the access of its word.
+        // The route is filtered: each command requires the same access as its four-letter word.
         return List.of(new TokenCallers(member, environment.authentication())
                 .route(
                         HttpRoute.ANY_METHOD,

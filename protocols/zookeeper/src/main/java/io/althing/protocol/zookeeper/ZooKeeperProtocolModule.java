@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The name and the settings of the protocol.
+/// Declares the name, the settings and the port of the ZooKeeper protocol, and starts the protocol.
 public final class ZooKeeperProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 2181, "where ZooKeeper's clients connect");
@@ -86,7 +86,9 @@ public final class ZooKeeperProtocolModule implements ProtocolModule {
                         settings.get(MAX_SESSION_TIMEOUT)));
     }
 
-    /// @param file empty for none
+    /// Reads the SASL passwords by user name from a file with lines of the form `user=password`.
+    ///
+    /// @param file the path of the file, or an empty string if there are no SASL users
     private static Map<String, String> saslPasswords(String file) throws IOException {
         var passwords = new TreeMap<String, String>();
         for (String line : file.isEmpty() ? List.<String>of() : Files.readAllLines(Path.of(file))) {

@@ -24,16 +24,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
-/// Makes the calls that the leader has tried in vain because the application is connected to this
-/// member only: the clients do not list all members, or not all serve Seata's protocol. Members
-/// do not agree on which of them calls, so several can do so at once.
+/// A controller on followers that calls applications which the leader could not reach. This is
+/// needed when an application is connected to this member but not to the leader: the client does
+/// not list all members, or not all members serve Seata's protocol. Members do not coordinate these
+/// calls, so several members may make the same call at once.
 public final class CallsForLeader implements Controller {
     private static final int CALLS_MAX = 64;
 
-    /// Calls wait at most so long for their next attempt.
+    /// How far ahead to look for scheduled calls. No call waits longer than this for its next
+    /// attempt.
     private static final long AHEAD_MILLIS = 60_000;
 
-    /// Shorter than the time until the leader's second attempt. Applications can connect at any time.
+    /// The interval between searches for calls. It is shorter than the delay before the leader's
+    /// second attempt. The search is repeated because an application can connect at any time.
     private static final long PASS_MILLIS = 250;
 
     private final ControllerContext context;
@@ -55,7 +58,7 @@ public final class CallsForLeader implements Controller {
         if (status.leaderId() == status.memberId() || read(this::calls).isEmpty()) {
             return Controller.next(PASS_MILLIS);
         }
-        // In this member's own state, a transaction that is over can still be under way.
+        // Read again, linearizably: this member's state may lag and still show a finished transaction as running.
         return readLatest(this::calls)
                 .thenAccept(calls -> calls.forEach(this::call))
                 .handle((_, _) -> PASS_MILLIS);
@@ -89,13 +92,16 @@ public final class CallsForLeader implements Controller {
         Background.logFailure(context.await(participants
                         .call(due)
                         .completeOnTimeout(noResponse, due.call().timeoutMillis(), TimeUnit.MILLISECONDS))
-                // Failures too: operators need the reason, and the next attempt has to wait for its delay.
+                // Report failures too: operators need the reason, and the next attempt must wait for its retry
+                // delay.
                 .thenCompose(outcome -> report(due, outcome))
                 .whenComplete((_, _) -> underWay.remove(key)));
     }
 
-    /// The log ignores the report of an earlier attempt, and the leader goes on counting its own while the
-    /// application works. If it counts one between this read and the write, the call is made again.
+    /// Writes the outcome of a call to the transaction log, under the branch's current attempt
+    /// number. The number is read again because the leader keeps counting its own failed attempts
+    /// while the application works, and the log ignores a report for an earlier attempt. If the
+    /// leader counts another attempt between this read and the write, the call is repeated.
     CompletableFuture<?> report(DueCall due, CallOutcome outcome) {
         return readLatest(reader -> new TransactionOperation.ReportCall(
                         due.transaction(), due.branch(), due.direction(), currentAttempt(reader, due), outcome))

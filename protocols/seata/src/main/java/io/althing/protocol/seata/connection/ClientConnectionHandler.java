@@ -33,21 +33,22 @@ import org.apache.seata.core.protocol.RegisterTMResponse;
 import org.apache.seata.core.protocol.transaction.AbstractBranchEndResponse;
 import org.jspecify.annotations.Nullable;
 
-/// One connection of a client: it registers an application, then sends requests, and gets calls for
-/// the resources that it has registered. Belongs to its event loop, except for the methods for
-/// calls.
+/// Handles one connection of a Seata client. The client first registers its application. Then it
+/// sends requests, and receives calls for the resources that it has registered. Use this class only
+/// on the connection's event loop, except for the methods marked thread-safe.
 public final class ClientConnectionHandler extends SimpleChannelInboundHandler<Frame> {
     private static final System.Logger LOG = System.getLogger(ClientConnectionHandler.class.getName());
 
-    /// Clients need no login to cause these lines.
+    /// Limits the rate of log lines, because clients can cause them without logging in.
     @GuardedBy("itself")
     private static final LogThrottle LOG_THROTTLE = new LogThrottle();
 
-    /// With more requests under way, nothing more is read from the client.
+    /// When this many requests await their response, the member stops reading from the connection.
     @Limit(of = "requests of a connection under way", beyond = "the connection is not read")
     private static final int REQUESTS_MAX = 1_000;
 
-    /// Names of resources are kept in memory until the client disconnects.
+    /// The most resources that one connection may register. Their names stay in memory until the
+    /// client disconnects.
     @Limit(of = "resources of a connection", beyond = "the connection is closed")
     private static final int RESOURCES_MAX = 10_000;
 
@@ -56,7 +57,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     private final Channel channel;
     private final String memberAddress;
 
-    /// Null until the client has registered.
+    /// The name of the client's application, or null until the client has registered.
     private volatile @Nullable String application;
 
     private String serviceGroup = "";
@@ -78,7 +79,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
     protected void channelRead0(ChannelHandlerContext context, Frame frame) {
         environment.requests().increment();
         if (application != null && !environment.authenticator().admits(client)) {
-            // Heartbeats get here too, so an idle client gets no calls for long after it has lost its user.
+            // Heartbeats are checked here too, so even an idle client is disconnected soon after it loses its user.
             close(new IllegalStateException(environment.authenticator().refusal()));
             return;
         }
@@ -142,7 +143,7 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         if (pauseNanos == 0) {
             return environment.transactions().respond(sender, request);
         }
-        // The protocol has no "try later", so a request above a rate waits.
+        // The protocol has no "try later" response, so a request that exceeds the user's rate limit is delayed.
         var turn = new CompletableFuture<Void>();
         Background.schedule(channel.eventLoop(), () -> turn.complete(null), pauseNanos, TimeUnit.NANOSECONDS);
         return turn.thenCompose(_ -> environment.transactions().respond(sender, request));
@@ -164,7 +165,9 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
                         }));
     }
 
-    /// @param count how many requests get this response
+    /// Sends the response when it is ready, or closes the connection if the future fails.
+    ///
+    /// @param count the number of requests that this one response answers
     private void respond(int id, int count, CompletableFuture<? extends AbstractMessage> response) {
         requests += count;
         updateReading();
@@ -188,32 +191,34 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         Channels.logFailure(channel.writeAndFlush(frame.encode(), channel.voidPromise()));
     }
 
-    /// Calls the application. Any thread.
+    /// Sends a request to the application. Thread-safe.
     void request(int id, AbstractMessage request) {
         write(new Frame(Frame.Type.REQUEST, id, request));
     }
 
-    /// Whether the client takes what was sent to it. Any thread.
+    /// Returns whether the connection is open and the client keeps up with reading what is sent to
+    /// it. Thread-safe.
     boolean isReading() {
         return channel.isActive() && channel.isWritable();
     }
 
-    /// Any thread.
+    /// Returns whether the connection is open. Thread-safe.
     boolean isOpen() {
         return channel.isActive();
     }
 
-    /// Any thread.
+    /// Returns the user on whose behalf the client acts. Thread-safe.
     Caller caller() {
         return environment.authenticator().of(client);
     }
 
-    /// IP address of the client. Any thread.
+    /// Returns the IP address of the client. Thread-safe.
     String address() {
         return client.address();
     }
 
-    /// The application that has registered; empty if there is none. Any thread.
+    /// Returns the name of the registered application, or an empty string before the registration.
+    /// Thread-safe.
     String application() {
         String name = application;
         return name == null ? "" : name;
@@ -224,7 +229,8 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         updateReading();
     }
 
-    /// The client has sent nothing for a while, not even heartbeats, or does not read.
+    /// Closes an idle connection. It is idle if the client has sent nothing for a while, not even
+    /// heartbeats, or if reading is paused because the client does not read its responses.
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof IdleStateEvent) {

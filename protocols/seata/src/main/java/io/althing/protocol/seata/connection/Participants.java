@@ -30,11 +30,13 @@ import org.apache.seata.core.protocol.transaction.BranchRollbackRequest;
 import org.apache.seata.core.protocol.transaction.UndoLogDeleteRequest;
 import org.jspecify.annotations.Nullable;
 
-/// The connections through which applications finish branches, and the calls to them. Any thread.
+/// Tracks which connections serve which resources, and calls the applications on these connections
+/// to commit or roll back branches. Thread-safe.
 public final class Participants implements ParticipantCaller {
-    /// A database that does not know a branch may still get it from an application that is slow.
-    /// After so many calls, which take more than a minute even if every second one is an attempt
-    /// of a leader without a connection, the branch was finished before.
+    /// The number of attempts after which a branch that the database does not know counts as
+    /// already finished. Earlier attempts are retried, because a slow application may still deliver
+    /// the branch to the database. This many attempts take more than a minute, even if every second
+    /// one is made by a leader that has no connection to the application.
     private static final int UNKNOWN_BRANCH_ATTEMPTS = 20;
 
     private static final short UNDO_LOG_DAYS = 7;
@@ -51,7 +53,8 @@ public final class Participants implements ParticipantCaller {
         this.access = access;
     }
 
-    /// Adds resources of an application to those that it has on this connection.
+    /// Records that the connection serves these resources, in addition to the resources it
+    /// registered earlier.
     void add(ClientConnectionHandler connection, List<String> resources) {
         for (String resource : resources) {
             byResource.compute(resource, (_, known) -> {
@@ -78,7 +81,8 @@ public final class Participants implements ParticipantCaller {
         }
     }
 
-    /// Tells one application for each database.
+    /// Asks one connected application of each database to delete the undo logs that are older than
+    /// 7 days.
     @Override
     public void deleteOldUndoLogs() {
         byResource.forEach((resource, connections) -> {
@@ -99,8 +103,9 @@ public final class Participants implements ParticipantCaller {
         return byResource.size();
     }
 
-    /// The ids are negative, and those of the clients' requests are positive. The client for Go keeps both kinds
-    /// in one table: it would lose the response to a commit that has the id of the call for a branch.
+    /// Returns the next id for a request to an application. These ids are negative, so that they
+    /// never equal the positive ids of the clients' own requests. The Go client keeps both kinds in
+    /// one table, and would lose the response to a commit if a call had the same id.
     private int nextId() {
         return lastId.updateAndGet(id -> id == Integer.MIN_VALUE ? -1 : id - 1);
     }
@@ -128,13 +133,15 @@ public final class Participants implements ParticipantCaller {
         return outcome;
     }
 
-    /// Whether [#call] finds the application, or does not need it.
+    /// Returns whether [#call] can handle this call here: either a suitable application is
+    /// connected, or none is needed.
     boolean canFinish(DueCall due) {
         return due.tried() == TryState.FAILED || connection(due) != null;
     }
 
-    /// First one at the address where the branch was registered. Another one with each attempt, as
-    /// one may not respond.
+    /// Chooses the connection for a call, or returns null if there is none. The first attempt
+    /// prefers the address from which the branch was registered. Each later attempt uses the next
+    /// connection, because an application may not respond.
     private @Nullable ClientConnectionHandler connection(DueCall due) {
         var target = BranchTarget.of(due.call());
         var candidates = connectionsFor(due)
@@ -144,8 +151,8 @@ public final class Participants implements ParticipantCaller {
         return candidates.isEmpty() ? null : candidates.get((due.attempt() - 1) % candidates.size());
     }
 
-    /// The connections that may finish a branch. A client can claim any resource and application, so its user must
-    /// also be allowed to change the transaction.
+    /// Returns the connections that may finish the branch. A client can claim any resource and
+    /// application name, so its user must also have the permission to change the transaction.
     private Stream<ClientConnectionHandler> connectionsFor(DueCall due) {
         var target = BranchTarget.of(due.call());
         return byResource.getOrDefault(target.resource(), List.of()).stream()
@@ -174,9 +181,13 @@ public final class Participants implements ParticipantCaller {
         return isSaga(due) ? SagaTranslation.BRANCH_ID : Long.parseLong(due.branch());
     }
 
-    /// Clients may respond through another connection than the one that they were called through,
-    /// also after a restart of this member, which uses the ids of calls again. Seata's client
-    /// registers all of its resources when it opens a connection.
+    /// Completes the call that an application has responded to. A response that matches no pending
+    /// call is ignored.
+    ///
+    /// A client may respond on a different connection than the one on which it was called. It may
+    /// even respond after a restart of this member, when call ids are reused. So the response must
+    /// match the branch, and the connection must be allowed to finish it. Seata's client registers
+    /// all of its resources on each connection that it opens.
     void responded(ClientConnectionHandler connection, int id, AbstractBranchEndResponse response) {
         var call = calls.get(id);
         if (call == null
@@ -190,14 +201,16 @@ public final class Participants implements ParticipantCaller {
         if (turn == null) {
             call.outcome().complete(outcome(call.due(), response));
         } else if (calls.remove(id, call)) {
-            // The log ignores the failure after the turn. If the turn was not written, the call is repeated.
+            // Once the saga's change of direction is written, the log ignores this failure. If that write fails,
+            // the failure causes a retry of the call.
             var failure = CallOutcomes.failed(response.getBranchStatus().name());
             Background.logFailure(access.write(Caller.of(User.ROOT), turn)
                     .whenComplete((_, _) -> call.outcome().complete(failure)));
         }
     }
 
-    /// Failures do not name the branch.
+    /// Returns whether the response belongs to this call. A failure always matches, because
+    /// failures do not name their branch.
     private static boolean isFor(DueCall due, AbstractBranchEndResponse response) {
         return response.getResultCode() == ResultCode.Failed
                 || due.transaction().equals(response.getXid()) && branchId(due) == response.getBranchId();

@@ -8,11 +8,12 @@ import io.althing.store.auth.Caller;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// On whose behalf clients act while authentication is on. Half of their connections, those for
-/// resources, carry no credentials, so there are only two ways: the certificate of a TLS proxy
-/// beside the application, or the user for anonymous clients.
+/// Determines the user of a Seata connection while authentication is on. Half of a client's
+/// connections, those for resources, carry no credentials. So the user is either the one named in
+/// the certificate of a TLS proxy next to the application, or the user configured for anonymous
+/// clients.
 public final class SeataAuthenticator {
-    /// Who may send messages of any type.
+    /// The access that a client needs to send a message. It is the same for all message types.
     private static final RouteAccess ACCESS = RouteAccess.USER;
 
     private final ClientAuthentication authentication;
@@ -21,7 +22,7 @@ public final class SeataAuthenticator {
         this.authentication = authentication;
     }
 
-    /// Returns who may send each type of message, by its number.
+    /// Returns the access that each message type requires. The keys have the form `type NUMBER`.
     public static Map<String, RouteAccess> requestAccess() {
         return MessageReader.TYPES.stream().collect(Collectors.toMap(type -> "type " + type, _ -> ACCESS));
     }

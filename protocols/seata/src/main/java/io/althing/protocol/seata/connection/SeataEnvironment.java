@@ -5,9 +5,9 @@ import io.althing.platform.ProtocolContext;
 import io.althing.protocol.seata.transaction.Requests;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What all connections of a member share. Any thread.
+/// The objects that all Seata connections of a member share. Thread-safe.
 ///
-/// @param requests counts what clients have sent
+/// @param requests counts the messages that clients have sent, including heartbeats
 public record SeataEnvironment(
         SeataAuthenticator authenticator, Requests transactions, Participants participants, LongAdder requests) {
 

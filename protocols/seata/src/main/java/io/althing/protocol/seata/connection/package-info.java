@@ -1,4 +1,5 @@
-/// Connections of Seata's clients: their requests, and the calls to them.
+/// Handles the connections of Seata's clients: receives their requests, and calls them to commit or
+/// roll back branches.
 @NullMarked
 package io.althing.protocol.seata.connection;
 

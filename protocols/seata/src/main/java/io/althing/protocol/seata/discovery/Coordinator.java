@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// This member as Seata's clients find it.
+/// Describes how this member is advertised to Seata's clients as a transaction coordinator.
 ///
-/// @param cluster to which clients map their transaction groups
-/// @param nacosServices names in the registry
-/// @param address empty while the member does not listen
+/// @param cluster the cluster name to which clients map their transaction groups
+/// @param nacosServices the service names under which the member is registered for Nacos clients
+/// @param address supplies the advertised address, which is empty until the member listens
 public record Coordinator(
         Set<Registry> registries,
         String cluster,
@@ -25,7 +25,8 @@ public record Coordinator(
     /// The service that Seata's clients look for in Nacos by default.
     public static final String SERVICE = "seata-server";
 
-    /// Services of this namespace and group have their plain names in the registry.
+    /// The prefix for Nacos' default namespace and group. The registry stores such services without
+    /// the prefix.
     private static final String PUBLIC_DEFAULT = "public@@DEFAULT_GROUP@@";
 
     public static String parseCluster(String value) {
@@ -58,8 +59,8 @@ public record Coordinator(
         return Optional.of(unresolved(value.substring(0, colon), Integer.parseInt(value.substring(colon + 1))));
     }
 
-    /// Returns the first address that listens. In place of one for all interfaces, the host is that of the
-    /// member's client URL.
+    /// Returns the first address on which this member listens for Seata's clients, if any. If that
+    /// is a wildcard address, its host is replaced by the host of the member's client URL.
     public static Optional<InetSocketAddress> listeningAddress(ProtocolContext context) {
         Member member = context.member();
         return context.find(OwnPorts.class)

@@ -40,9 +40,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Keeps this member in the registries, under the names that Seata's server would use. The entries belong
-/// to a lease and a session of ZooKeeper, so they end with the member. If an entry is lost, all are
-/// written again.
+/// A controller that keeps this member registered in the configured registries, under the names
+/// that Seata's server would use. The entries are attached to a lease or a ZooKeeper session, so
+/// they expire when the member stops. If one entry is lost, all entries are written again.
 public final class CoordinatorRegistration implements Controller {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final long RENEWAL_MILLIS = 2_000;
@@ -53,7 +53,7 @@ public final class CoordinatorRegistration implements Controller {
     private final Member member;
     private final Coordinator coordinator;
 
-    /// 0 until it is granted.
+    /// The id of the lease that holds the entries, or 0 until the lease is granted.
     private long lease;
 
     private SessionAttachment session = SessionAttachment.NONE;
@@ -78,7 +78,7 @@ public final class CoordinatorRegistration implements Controller {
         }
         if (isRegistered && isComplete(address)) {
             var leases = session.equals(SessionAttachment.NONE) ? List.of(lease) : List.of(lease, session.session());
-            // A renewal that gets lost must not delay the next.
+            // Do not wait for the result: a lost renewal must not delay the next one.
             Background.logFailure(context.<List<Long>>ask(reply -> member.keepAlive(leases, reply))
                     .thenAccept(ttls -> {
                         isRegistered &= !ttls.contains(0L) || lease != leases.getFirst();
@@ -110,7 +110,7 @@ public final class CoordinatorRegistration implements Controller {
         return address.getHostString() + ":" + address.getPort();
     }
 
-    /// Whether no client has removed an entry.
+    /// Returns whether all entries of this member still exist. A client may have removed one.
     private boolean isComplete(InetSocketAddress address) {
         var key = RangeQuery.withoutValues(KeyRange.single(key(address)));
         return instances(address).stream()
@@ -185,7 +185,7 @@ public final class CoordinatorRegistration implements Controller {
                     session = ((ZooKeeperResponse.Attached) attached).session();
                     return writeZnode(address);
                 })
-                // Members that start together create the same parents.
+                // Retry once: members that start together race to create the same parent nodes.
                 .thenCompose(response -> response instanceof ZooKeeperResponse.Done
                         ? CompletableFuture.completedFuture(response)
                         : writeZnode(address))
@@ -197,7 +197,8 @@ public final class CoordinatorRegistration implements Controller {
         return context.write(ZooKeeperModule.MACHINE, write);
     }
 
-    /// Creates the missing parents, and replaces the node that this member had before a restart.
+    /// Returns the operations that create this member's ephemeral node. They also create missing
+    /// parents, and delete a node that is left from before a restart.
     private List<TreeOperation> creation(String path) {
         List<TreeOperation> operations = new ArrayList<>();
         List<AclEntry> acl = List.of(AclEntry.ANYONE);
@@ -225,7 +226,7 @@ public final class CoordinatorRegistration implements Controller {
         }
     }
 
-    /// Removes the entries, so that clients stop to use this member at once.
+    /// Removes the entries, so that clients stop using this member at once.
     @Override
     public void close() {
         isRegistered = false;

@@ -3,14 +3,17 @@ package io.althing.protocol.seata.discovery;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// A value of Seata's `registry.type`.
+/// A kind of registry in which Seata's clients can look up coordinators. Clients choose it with the
+/// setting `registry.type`.
 public enum Registry {
     NACOS,
     CONSUL,
     ZK,
     ETCD3;
 
-    /// @param names separated by commas; empty for none
+    /// Parses a comma-separated list of registry names. A blank text gives the empty set.
+    ///
+    /// @throws IllegalArgumentException if a name is unknown
     public static Set<Registry> parse(String names) {
         Set<Registry> all = EnumSet.noneOf(Registry.class);
         for (String name : names.isBlank() ? new String[0] : names.split(",", -1)) {

@@ -1,4 +1,5 @@
-/// How Seata's clients find the members in the registries that the cluster serves.
+/// Registers members as coordinators in the registries that the cluster serves (Nacos, Consul,
+/// ZooKeeper and etcd), so that Seata's clients can find them.
 @NullMarked
 package io.althing.protocol.seata.discovery;
 

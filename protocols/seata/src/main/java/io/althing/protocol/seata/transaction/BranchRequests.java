@@ -26,10 +26,11 @@ import org.apache.seata.core.protocol.transaction.BranchReportResponse;
 import org.apache.seata.core.protocol.transaction.GlobalLockQueryResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Adds branches with their row locks, and notes what came of their first phase. Any thread.
+/// Handles the requests about branches: registers a branch with its row locks, records the result
+/// of its first phase, and checks row locks. Thread-safe.
 final class BranchRequests {
-    /// A client says so if its local transaction holds rows that the rollback of another
-    /// transaction may wait for.
+    /// Matches the application data of a client whose local transaction holds database rows. The
+    /// rollback of another transaction may be waiting for these rows.
     private static final Pattern HOLDS_ROWS = Pattern.compile("\"autoCommit\"\\s*:\\s*false");
 
     private final Member member;
@@ -61,7 +62,8 @@ final class BranchRequests {
             boolean isRollback =
                     response.getTransactionExceptionCode() == TransactionExceptionCode.LockKeyConflictFailFast;
             if (isRollback && !HOLDS_ROWS.matcher(data).find()) {
-                // The rollback does not wait for this client, so that it can try again.
+                // This client holds no rows that the rollback waits for, so report a conflict that the client may
+                // retry.
                 response.setTransactionExceptionCode(TransactionExceptionCode.LockKeyConflict);
             }
             return response;
@@ -73,8 +75,9 @@ final class BranchRequests {
                 .thenApply(each -> RowLocks.of(text(each.getResourceId()), each.getLockKey()));
     }
 
-    /// A branch with many rows locks them in parts, each in a log entry of its own, so that other clients do
-    /// not wait for it. All parts but the last are branches without calls.
+    /// Adds the branch and acquires its row locks. Many rows are locked in parts, each part in its
+    /// own log entry, so that a large branch does not delay other clients. Every part except the
+    /// last is stored as an extra branch that only holds locks and is never called.
     private CompletableFuture<Long> add(Client client, long id, BranchRegisterRequest request, List<String> locks) {
         if (locks.size() <= BranchSpec.LOCKS_MAX) {
             return addFrom(0, client, id, request, locks);
@@ -96,7 +99,8 @@ final class BranchRequests {
                 .thenComposeAsync(_ -> addFrom(to, client, id, request, locks), executor);
     }
 
-    /// Seata's clients put this text into their exception.
+    /// If the request was denied, appends the permission that row locks need to the response's
+    /// message. Seata's clients include the message in their exception.
     private static void explainDenial(
             AbstractTransactionResponse response, Throwable failure, String access, BranchRegisterRequest request) {
         if (RequestErrors.kindOf(failure) == ErrorKind.PERMISSION_DENIED
@@ -106,8 +110,9 @@ final class BranchRequests {
         }
     }
 
-    /// The step of a saga needs only an id. It is not stored: calls are for the whole saga, and the
-    /// engine has the steps in its own tables.
+    /// Checks that the transaction is a saga, and fails otherwise. The steps of a saga are not
+    /// stored here: the coordinator calls the saga engine for the whole saga, and the engine keeps
+    /// the steps in its own tables.
     private CompletableFuture<Long> requireSaga(Client client, String xid) {
         return log.read(client, reader -> {
             if (log.access().find(reader, client.caller(), xid).kind() != TransactionKind.SEATA_SAGA) {
@@ -126,7 +131,7 @@ final class BranchRequests {
         return new BranchSpec(Long.toString(id), List.of(), call, call, data, locks);
     }
 
-    /// Clients can leave out every text.
+    /// Replaces null by an empty string. A client may omit any text field.
     private static String text(@Nullable String text) {
         return text == null ? "" : text;
     }
@@ -149,15 +154,16 @@ final class BranchRequests {
         String branch = Long.toString(request.getBranchId());
         BranchStatus status = request.getStatus();
         if (status == BranchStatus.Registered) {
-            // A TCC action has added something for its second phase.
+            // A TCC action has changed the data that its second phase will receive.
             return new TransactionOperation.ReplaceInput(xid, branch, Bytes.utf8(text(request.getApplicationData())));
         }
-        // In these cases nothing is left to commit or to roll back.
+        // After a failed or read-only first phase, there is nothing to commit or roll back.
         boolean isDone = status != BranchStatus.PhaseOne_Failed && status != BranchStatus.PhaseOne_RDONLY;
         return new TransactionOperation.ReportTry(xid, branch, isDone, status.name());
     }
 
-    /// Whether no other transaction has locked the rows.
+    /// Responds whether the rows are lockable, which means that no other transaction has locked any
+    /// of them.
     CompletableFuture<GlobalLockQueryResponse> queryLocks(Client client, BranchRegisterRequest request) {
         return rows(request)
                 .thenCompose(locks -> log.read(client, reader -> {

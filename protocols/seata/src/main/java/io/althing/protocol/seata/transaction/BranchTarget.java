@@ -3,19 +3,23 @@ package io.althing.protocol.seata.transaction;
 import io.althing.feature.transactions.state.model.BranchCall;
 import org.apache.seata.core.model.BranchType;
 
-/// The participant of a branch. In the transaction log, the target is `seata:RESOURCE`, and the
-/// action has the rest: `TCC shop 10.0.0.7`.
+/// Identifies the participant that must commit or roll back a branch. It is stored as a
+/// [BranchCall] whose target is `seata:RESOURCE`, and whose action holds the other fields, such as
+/// `TCC shop 10.0.0.7`.
 ///
-/// @param resource the URL of a database, the name of a TCC action, or `APPLICATION#GROUP` of a saga engine
-/// @param application that registered the branch
-/// @param address IP address of the application. Some databases can finish an XA branch only
+/// @param resource the URL of a database, the name of a TCC action, or `APPLICATION#GROUP` of a
+///     saga engine
+/// @param application the name of the application that registered the branch
+/// @param address the IP address of the application. Some databases can finish an XA branch only
 ///     through the connection that began it
 public record BranchTarget(BranchType type, String resource, String application, String address) {
     public static final String SCHEME = "seata:";
 
-    /// As long as Seata's server waits.
+    /// The timeout of a call to an application. Seata's server uses the same value.
     private static final int TIMEOUT_MILLIS = 15_000;
 
+    /// Returns this target in the form that the transaction log stores.
+    ///
     /// @throws IllegalArgumentException if a name is too long
     BranchCall call() {
         return new BranchCall(SCHEME + resource, type + " " + application + " " + address, TIMEOUT_MILLIS);
@@ -32,8 +36,8 @@ public record BranchTarget(BranchType type, String resource, String application,
                 action.substring(last + 1));
     }
 
-    /// Whether every application with this resource can finish the branch. Others need the code of
-    /// the one that registered it.
+    /// Returns whether any application with this resource can finish the branch. That is true for
+    /// AT and XA. Other branch types need the code of the application that registered the branch.
     public boolean isForAnyApplication() {
         return type == BranchType.AT || type == BranchType.XA;
     }

@@ -2,10 +2,10 @@ package io.althing.protocol.seata.transaction;
 
 import io.althing.store.auth.Caller;
 
-/// Who sends a request.
+/// Describes the client that sent a request.
 ///
-/// @param application its name, as the client registered it
-/// @param group its transaction service group
-/// @param address its IP address
-/// @param memberAddress where the client reaches this member, as `host:port`
+/// @param application the application name that the client registered
+/// @param group the client's transaction service group
+/// @param address the client's IP address
+/// @param memberAddress the address at which the client reaches this member, as `host:port`
 public record Client(String application, String group, String address, String memberAddress, Caller caller) {}

@@ -7,13 +7,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Reads and changes the transaction log for clients. Any thread.
+/// Reads and writes the transaction log on behalf of clients, and retries while the member is
+/// overloaded. Thread-safe.
 ///
-/// @param access checks what the caller may do
+/// @param access performs the reads and writes, and checks the caller's permissions
 record ClientTransactions(TransactionAccess access, Retries retries) {
-    /// Fails with the reason if the cluster refuses the operation, or if it is not valid.
+    /// Writes an operation. The future fails if the operation is invalid or the cluster rejects it.
     ///
-    /// @param operation may throw an [IllegalArgumentException]
+    /// @param operation creates the operation. If it throws an [IllegalArgumentException], the
+    ///     future fails with that exception
     CompletableFuture<Long> write(Client client, Supplier<TransactionOperation> operation) {
         try {
             TransactionOperation checked = operation.get();

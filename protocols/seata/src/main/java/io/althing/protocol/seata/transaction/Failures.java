@@ -11,7 +11,8 @@ import org.apache.seata.core.exception.TransactionExceptionCode;
 import org.apache.seata.core.protocol.ResultCode;
 import org.apache.seata.core.protocol.transaction.AbstractTransactionResponse;
 
-/// Translates failures of the transaction log into those of Seata's protocol.
+/// Translates failures of the transaction log into the error codes and messages of Seata's
+/// protocol.
 final class Failures {
     private static final Set<TransactionExceptionCode> WITHOUT_REASON = EnumSet.of(
             TransactionExceptionCode.BeginFailed,
@@ -27,15 +28,16 @@ final class Failures {
         return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
-    /// Whether the same request can succeed later, as the cluster has no leader or too much to do.
+    /// Returns whether the failure is temporary, for example because the cluster has no leader or
+    /// is overloaded. The same request may then succeed later.
     static boolean isTemporary(Throwable failure) {
         var code = RequestErrors.kindOf(failure);
         return code == ErrorKind.UNAVAILABLE
                 || code == ErrorKind.RESOURCE_EXHAUSTED && reason(failure).isEmpty();
     }
 
-    /// Whether a response reports a failure for which the protocol has no reason of its own, unlike
-    /// a conflict of locks.
+    /// Returns whether the response reports a general failure, such as `BeginFailed`. Failures with
+    /// a specific code, such as a lock conflict, are normal outcomes and do not count.
     static boolean isOfCluster(Object response) {
         return response instanceof AbstractTransactionResponse result
                 && result.getResultCode() == ResultCode.Failed
@@ -50,7 +52,9 @@ final class Failures {
         return cause(failure) instanceof RequestException error ? error.reason() : "";
     }
 
-    /// @param otherwise the code of failures that have none of their own
+    /// Marks the response as failed, sets its error code and message, and returns it.
+    ///
+    /// @param otherwise the code to use if Seata has no specific code for the failure
     static <R extends AbstractTransactionResponse> R response(
             R response, Throwable failure, TransactionExceptionCode otherwise) {
         response.setResultCode(ResultCode.Failed);

@@ -23,12 +23,15 @@ import org.apache.seata.core.protocol.transaction.GlobalReportResponse;
 import org.apache.seata.core.protocol.transaction.GlobalRollbackResponse;
 import org.apache.seata.core.protocol.transaction.GlobalStatusResponse;
 
-/// Begins and decides transactions. Any thread.
+/// Handles the requests about global transactions: begin, commit, rollback, report and status.
+/// Thread-safe.
 final class GlobalRequests {
-    /// A participant that was restarted should not wait for a minute, as its rows are locked.
+    /// The retry policy for calls to participants. The delays stay short, because rows remain
+    /// locked until a restarted participant is called again.
     private static final RetryPolicy RETRY = new RetryPolicy(500, 10_000, 10, 0);
 
-    /// Clients give up after 30 s, and then send the decision again.
+    /// How long to keep trying to write a decision. Clients time out after 30 seconds, and then
+    /// send the decision again.
     private static final long DECIDE_SECONDS_MAX = 25;
 
     private final ProtocolContext context;
@@ -41,8 +44,8 @@ final class GlobalRequests {
         this.secondPhase = new SecondPhase(context, log.access());
     }
 
-    /// The id begins with the address of this member: clients prefer it for the other requests of
-    /// the transaction, and use another member if it fails.
+    /// Begins a transaction. Its id starts with the address of this member. Clients prefer that
+    /// address for the transaction's later requests, and use another member if this member fails.
     CompletableFuture<GlobalBeginResponse> begin(Client client, GlobalBeginRequest request) {
         String xid = client.memberAddress() + ":" + context.member().randomId();
         return log.write(client, () -> begin(client, xid, request)).handle((_, failure) -> {
@@ -66,8 +69,9 @@ final class GlobalRequests {
                 xid, TransactionKind.AT, client.application(), timeoutMillis, RETRY, null, List.of(), false);
     }
 
-    /// Responds once all participants have committed, or some time later; for AT at once, as its
-    /// changes are visible already.
+    /// Commits a transaction. The response is sent when all participants have committed, or when
+    /// [SecondPhase] stops waiting. In AT mode it is sent right after the decision, because the
+    /// changes are already visible.
     CompletableFuture<GlobalCommitResponse> commit(Client client, AbstractGlobalEndRequest request) {
         return decide(client, request.getXid(), true)
                 .thenCompose(_ -> secondPhase.await(request.getXid()))
@@ -76,7 +80,8 @@ final class GlobalRequests {
                     if (failure != null) {
                         return undecided(response, failure);
                     }
-                    // Clients take some states of a rollback for a success.
+                    // Clients mistake some rollback statuses for a successful commit, so report the timeout
+                    // variants instead.
                     boolean isRolledBack = status == GlobalStatus.Rollbacked;
                     boolean isRollingBack =
                             status == GlobalStatus.Rollbacking || status == GlobalStatus.RollbackRetrying;
@@ -97,8 +102,9 @@ final class GlobalRequests {
                 });
     }
 
-    /// Notes how a saga has ended, or in which direction it has to go on. A saga that runs within
-    /// another transaction does not decide that one.
+    /// Records the saga engine's report: either how the saga has ended, or whether it must continue
+    /// forward or compensate. If the saga runs inside another transaction, the report does not
+    /// decide that transaction.
     CompletableFuture<GlobalReportResponse> report(Client client, GlobalReportRequest request) {
         var response = new GlobalReportResponse();
         return write(client, () -> SagaTranslation.report(request.getXid(), request.getGlobalStatus()), deadlineNanos())
@@ -118,14 +124,16 @@ final class GlobalRequests {
         return System.nanoTime() + TimeUnit.SECONDS.toNanos(DECIDE_SECONDS_MAX);
     }
 
-    /// Completes once there is a decision, this one or an earlier one.
+    /// Writes the decision to commit or roll back. The future also succeeds if the transaction was
+    /// already decided, even the other way.
     private CompletableFuture<Long> decide(Client client, String xid, boolean isCommit) {
         String reason = isCommit ? "" : "the application rolled it back";
         return write(client, () -> new TransactionOperation.Decide(xid, isCommit, reason), deadlineNanos())
                 .exceptionallyCompose(failure -> unless(TransactionRefusal.DECIDED, failure));
     }
 
-    /// Clients take every response for a success, so there is none while the cluster has no leader.
+    /// Writes the operation, and retries temporary failures until the deadline. Clients treat every
+    /// response as a success, so they must not get one while the cluster has no leader.
     private CompletableFuture<Long> write(Client client, Supplier<TransactionOperation> operation, long deadlineNanos) {
         return log.retries().until(deadlineNanos, Failures::isTemporary, () -> log.write(client, operation));
     }
@@ -136,8 +144,12 @@ final class GlobalRequests {
         return response;
     }
 
-    /// For a transaction that does not exist, or not for this client: clients report an error for
-    /// this status. Without an outcome there must be no response.
+    /// Fills the response for a request that failed, for example because the transaction does not
+    /// exist or the client may not access it. The status is `Finished`, which clients report as an
+    /// error.
+    ///
+    /// @throws IllegalStateException if the failure is temporary. The outcome is then unknown, so
+    ///     no response may be sent
     private static <R extends AbstractGlobalEndResponse> R undecided(R response, Throwable failure) {
         if (Failures.isTemporary(failure)) {
             throw new IllegalStateException("the decision could not be written", Failures.cause(failure));

@@ -16,7 +16,7 @@ import org.apache.seata.core.protocol.transaction.GlobalReportRequest;
 import org.apache.seata.core.protocol.transaction.GlobalRollbackRequest;
 import org.apache.seata.core.protocol.transaction.GlobalStatusRequest;
 
-/// Responds to the requests of transactions. Any thread.
+/// Dispatches each transaction request of a client to its handler, and counts errors. Thread-safe.
 public final class Requests {
     private final GlobalRequests global;
     private final BranchRequests branches;
@@ -28,7 +28,9 @@ public final class Requests {
         this.branches = new BranchRequests(context, log);
     }
 
-    /// @return fails if there must be no response
+    /// Handles one request.
+    ///
+    /// @return the response. If the future fails, the client must not get any response
     /// @throws IllegalArgumentException if the request is not valid
     public CompletableFuture<? extends AbstractResultMessage> respond(Client client, AbstractMessage request) {
         return dispatch(client, request).whenComplete((response, failure) -> {
@@ -44,7 +46,7 @@ public final class Requests {
     }
 
     private CompletableFuture<? extends AbstractResultMessage> dispatch(Client client, AbstractMessage request) {
-        // Seata's decoder turns an empty text into null.
+        // Seata's decoder turns an empty string into null.
         if (request instanceof AbstractGlobalEndRequest end && end.getXid() == null) {
             end.setXid("");
         }

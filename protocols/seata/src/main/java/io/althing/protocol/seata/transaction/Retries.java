@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// Repeats requests at the member, because Seata's protocol has no response that means "try later":
-/// its clients fail the application's transaction after any error. Any thread.
+/// Retries requests inside the member. Seata's protocol has no response that means "try later", and
+/// its clients fail the application's transaction after any error. Thread-safe.
 record Retries(Executor executor) {
     @Limit(of = "wait of a Seata request while the member is overloaded", unit = SECONDS, beyond = "the request fails")
     private static final long OVERLOADED_SECONDS_MAX = 5;
@@ -25,7 +25,11 @@ record Retries(Executor executor) {
                 attempt);
     }
 
-    /// @param isRepeated whether to try again after a failure
+    /// Runs the attempt, and repeats it after a short pause until it succeeds or the deadline has
+    /// passed.
+    ///
+    /// @param deadlineNanos the deadline, as a value of [System#nanoTime]
+    /// @param isRepeated decides whether a failure is retried
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     <T> CompletableFuture<T> until(
             long deadlineNanos, Predicate<Throwable> isRepeated, Supplier<CompletableFuture<T>> attempt) {

@@ -10,18 +10,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Names of the rows that a branch changes.
+/// Computes the lock names of the database rows that a branch changes.
 final class RowLocks {
     @Limit(of = "rows that one branch of Seata locks or asks for")
     private static final int ROWS_MAX = 100_000;
 
     private RowLocks() {}
 
-    /// Returns a name for each row, the same that Seata's server uses.
+    /// Returns the lock name of each row. The names are the same as in Seata's server.
     ///
-    /// @param keys such as `account:1,2;stock:7`: tables with the values of their primary keys.
-    ///     Null or empty for none
-    /// @throws IllegalArgumentException if there are too many, or their names are too long
+    /// @param keys tables with the primary keys of their rows, such as `account:1,2;stock:7`; null
+    ///     or empty if there are no rows
+    /// @throws IllegalArgumentException if there are too many rows, or a name is too long
     static List<String> of(String resource, @Nullable String keys) {
         var locks = new LinkedHashSet<String>();
         if (keys != null) {
@@ -50,9 +50,10 @@ final class RowLocks {
         return lock;
     }
 
-    /// Returns the rows that a transaction has yet to lock. Those of other transactions come first, so that
-    /// a conflict refuses the first part of a large branch, before it holds any row. The others are
-    /// sorted, so that two branches cannot refuse each other.
+    /// Returns the locks that the transaction does not hold yet. Locks of other transactions come
+    /// first, so that a large branch with a conflict fails in its first part, before it holds any
+    /// row. The free locks follow in sorted order, so that two large branches cannot both fail on
+    /// each other's locks.
     static List<String> missing(TransactionReader reader, String xid, List<String> locks) {
         var missing = new ArrayDeque<String>();
         for (String lock : locks.stream().sorted().toList()) {

@@ -18,13 +18,16 @@ import org.jspecify.annotations.Nullable;
 /// Translates between Seata's saga engine and the transaction log. The engine keeps the steps in the
 /// application's database, and any instance of the application can continue or compensate them.
 public final class SagaTranslation {
-    /// The id in calls to the engine, which are for the whole saga.
+    /// The branch id that is sent in calls to the saga engine. These calls concern the whole saga,
+    /// not one branch.
     public static final long BRANCH_ID = -1;
 
-    /// The engine names a transaction with this and the name of its state machine.
+    /// The saga engine names its transactions with this prefix, followed by the name of the state
+    /// machine.
     private static final String NAME_PREFIX = "$Saga_";
 
-    /// Seata's server calls every second. Each call runs steps, so later ones wait longer.
+    /// The retry policy for calls to the saga engine. Seata's server calls every second. Here the
+    /// delay grows, because each call runs steps of the saga.
     private static final RetryPolicy RETRY = new RetryPolicy(1_000, 10_000, 10, 0);
 
     private SagaTranslation() {}
@@ -49,13 +52,14 @@ public final class SagaTranslation {
                 false);
     }
 
-    /// For the status that the engine reports when it stops to run a saga.
+    /// Returns the operation that records the status which the engine reports when it stops running
+    /// a saga.
     ///
     /// @throws IllegalArgumentException if the engine never reports this status
     static TransactionOperation report(String xid, GlobalStatus status) {
         var state = switch (status) {
             case Committed -> TransactionState.COMMITTED;
-            // Finished: it has failed before any step changed something.
+            // Finished means that the saga failed before any step changed anything.
             case Rollbacked, Finished -> TransactionState.ROLLED_BACK;
             case CommitRetrying -> TransactionState.COMMITTING;
             case RollbackRetrying, TimeoutRollbackRetrying, UnKnown -> TransactionState.ROLLING_BACK;
@@ -64,7 +68,9 @@ public final class SagaTranslation {
         return report(xid, state, status.name());
     }
 
-    /// For a response of the engine that goes in the other direction than its call; otherwise null.
+    /// Returns the operation that reverses the direction of a saga, if the engine's response asks
+    /// for that: it compensates although it was called to commit, or the other way round. Otherwise
+    /// returns null.
     public static @Nullable TransactionOperation turn(DueCall due, BranchStatus status) {
         if (due.direction() == DueCall.Direction.BACKWARD) {
             return status == BranchStatus.PhaseTwo_CommitFailed_Retryable
@@ -85,8 +91,10 @@ public final class SagaTranslation {
         return new TransactionOperation.ReportSaga(xid, state, reason);
     }
 
-    /// Returns the application data of a call. Only after a timeout may the engine refuse to
-    /// compensate, which it does for state machines with the `RecoverStrategy` `Forward`.
+    /// Returns the application data for a call to the engine, which is the name of a global status.
+    /// The status tells the engine whether a rollback is caused by a timeout. Only then may the
+    /// engine refuse to compensate, which it does for state machines whose `RecoverStrategy` is
+    /// `Forward`.
     public static String applicationData(DueCall due) {
         if (due.direction() == DueCall.Direction.FORWARD) {
             return GlobalStatus.CommitRetrying.name();

@@ -21,19 +21,24 @@ import org.apache.seata.core.model.BranchType;
 import org.apache.seata.core.model.GlobalStatus;
 
 /// Waits while the participants of a decided transaction commit or roll back, so that an
-/// application sees the result when its call returns. Any thread.
+/// application sees the result when its call returns. Thread-safe.
 final class SecondPhase {
-    /// Applications do not wait longer for participants; the coordinator goes on.
+    /// The longest time that a response waits for the participants. After it, the coordinator
+    /// continues the second phase in the background.
     private static final long WAIT_MILLIS_MAX = 10_000;
 
-    /// After one failure, the next call often succeeds soon.
+    /// The wait ends when a branch has failed this often. One failure is tolerated, because the
+    /// next call often succeeds soon.
     private static final int FAILURES_MAX = 2;
 
     private final ProtocolContext context;
     private final TransactionAccess access;
     private final WaitingCallMetrics metrics = new WaitingCallMetrics();
 
-    /// @param isFinal whether nothing better will come soon
+    /// The current status of a transaction.
+    ///
+    /// @param isFinal whether to respond with this status now, because further waiting is unlikely
+    ///     to help
     private record Progress(GlobalStatus status, boolean isFinal) {}
 
     SecondPhase(ProtocolContext context, TransactionAccess access) {
@@ -42,8 +47,9 @@ final class SecondPhase {
         context.waitingCalls().register("seata_second_phase", metrics);
     }
 
-    /// Fails with UNAVAILABLE if this member cannot read the transaction: the client must not take
-    /// that for an outcome.
+    /// Waits for the second phase, and returns the status to report. Fails with `UNAVAILABLE` if
+    /// this member cannot read the transaction, so that the client does not mistake the failure for
+    /// an outcome.
     CompletableFuture<GlobalStatus> await(String xid) {
         return access.read(ControllerContext.MEMBER, Consistency.SERIALIZABLE, reader -> progress(reader, xid))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -53,7 +59,10 @@ final class SecondPhase {
                         : follow(xid, first.status()));
     }
 
-    /// @param first the status to respond with if there is no later one
+    /// Watches the transaction until its status is final or the wait times out, and returns the
+    /// last known status.
+    ///
+    /// @param first the status to return if no later status is seen
     private CompletableFuture<GlobalStatus> follow(String xid, GlobalStatus first) {
         var result = new CompletableFuture<GlobalStatus>();
         var known = new AtomicReference<>(first);
@@ -76,7 +85,7 @@ final class SecondPhase {
                 result.complete(status);
             }
 
-            // The member stops.
+            // Responds with the last known status when the wait is aborted because the member stops.
             @Override
             public void onError(Throwable cause) {
                 result.complete(known.get());
@@ -100,7 +109,8 @@ final class SecondPhase {
                 SeataStatuses.of(transaction, failures), transaction.state().isOver() || failures >= FAILURES_MAX);
     }
 
-    /// In AT mode, only undo logs are left to delete.
+    /// Returns whether the changes of all branches are already visible. That is true in AT mode,
+    /// where the second phase of a commit only deletes undo logs.
     private static boolean isVisible(Stream<BranchSpec> branches) {
         return branches.map(BranchSpec::forward)
                 .allMatch(call -> call == null

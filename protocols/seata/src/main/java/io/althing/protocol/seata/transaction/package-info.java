@@ -1,4 +1,5 @@
-/// What requests of Seata's clients do to the transaction log.
+/// Translates the requests of Seata's clients into reads and writes of the transaction log, and
+/// builds the responses.
 @NullMarked
 package io.althing.protocol.seata.transaction;
 

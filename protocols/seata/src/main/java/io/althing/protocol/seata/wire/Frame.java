@@ -6,29 +6,31 @@ import org.apache.seata.core.protocol.AbstractMessage;
 import org.apache.seata.serializer.seata.SeataSerializer;
 import org.jspecify.annotations.Nullable;
 
-/// A frame of version 1 of Seata's protocol. Its head: magic number (2 bytes), version (1), length
-/// of the frame (4) and of the head (2), type (1), serialization (1), compression (1), id (4).
+/// A frame of version 1 of Seata's protocol. Its header has these fields, with their sizes in
+/// bytes: magic number (2), version (1), frame length (4), header length (2), type (1),
+/// serialization (1), compression (1) and id (4).
 ///
-/// @param id of the request, also in its response
-/// @param message null for heartbeats
+/// @param id the id of the request, which the response repeats
+/// @param message the message, or null for a heartbeat
 public record Frame(Type type, int id, @Nullable AbstractMessage message) {
     static final short MAGIC = (short) 0xdada;
     static final byte VERSION = 1;
     static final int HEAD_BYTES = 16;
     static final int LENGTH_OFFSET = 3;
 
-    /// Seata's own serialization, the default of its clients.
+    /// The code of Seata's own serialization format, which its clients use by default.
     static final byte SERIALIZATION = 1;
 
     static final byte NO_COMPRESSION = 0;
 
     private static final SeataSerializer SERIALIZER = new SeataSerializer(VERSION);
 
-    /// In the order of their numbers.
+    /// The type of a frame. The ordinal is the number on the wire, so the order must not change.
     public enum Type {
         REQUEST,
         RESPONSE,
-        /// Has a response, too, if it is a registration or a group of requests.
+        /// A one-way request. Despite the name, it gets a response if it is a registration or a
+        /// batch of requests.
         ONE_WAY,
         HEARTBEAT,
         HEARTBEAT_RESPONSE

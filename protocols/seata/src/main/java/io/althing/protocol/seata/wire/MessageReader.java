@@ -9,10 +9,11 @@ import org.apache.seata.core.protocol.MergedWarpMessage;
 import org.apache.seata.core.protocol.MessageType;
 import org.apache.seata.serializer.seata.MessageCodecFactory;
 
-/// Reads messages with Seata's codecs. These trust the lengths that they find, so they are checked
-/// before: a short message could otherwise request gigabytes.
+/// Decodes messages with Seata's codecs. The codecs trust the length fields of a message, so this
+/// class checks the lengths first. Otherwise a short message could allocate gigabytes.
 public final class MessageReader {
-    /// What clients send to a coordinator, except for [MessageType#TYPE_SEATA_MERGE].
+    /// The message types that clients send to a coordinator, except for the batch type
+    /// [MessageType#TYPE_SEATA_MERGE].
     public static final Set<Short> TYPES = Set.of(
             MessageType.TYPE_REG_CLT,
             MessageType.TYPE_REG_RM,
@@ -38,7 +39,7 @@ public final class MessageReader {
         }
     }
 
-    /// Several requests, which get one response.
+    /// Reads a batch of requests, which is answered by a single response.
     private static MergedWarpMessage readGroup(ByteBuffer in) {
         in.getInt();
         int count = in.getShort();
@@ -61,7 +62,8 @@ public final class MessageReader {
         return message;
     }
 
-    /// Only these types have texts with more than 32,767 bytes whose codecs do not check them.
+    /// Checks that the strings of the message fit into its remaining bytes. Only the types listed
+    /// here have strings that can exceed 32,767 bytes and that their codecs do not check.
     private static void checkLengths(short type, ByteBuffer in) {
         switch (type) {
             case MessageType.TYPE_BRANCH_REGISTER, MessageType.TYPE_GLOBAL_LOCK_QUERY -> {
@@ -78,7 +80,7 @@ public final class MessageReader {
                 skip(in, in.getInt());
             }
             default -> {
-                // The codecs check the rest.
+                // The codecs of the other types need no extra check.
             }
         }
     }

@@ -3,7 +3,7 @@ package io.althing.protocol.seata.wire;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Limits the memory of frames that have not arrived in full, of all clients together. Any thread.
+/// Limits the total memory that incompletely received frames of all clients may use. Thread-safe.
 public final class PartialFrames {
     private final long bytesMax;
     private final AtomicLong reserved = new AtomicLong();
@@ -12,14 +12,16 @@ public final class PartialFrames {
         this.bytesMax = bytesMax;
     }
 
-    /// An eighth of the memory outside of the heap, which is as large as the heap; at least two
-    /// frames.
+    /// Creates a limit of one eighth of the direct memory, whose maximum equals that of the heap.
+    /// The limit always allows two frames of the largest size.
     public static PartialFrames ofThisMachine() {
         return new PartialFrames(
                 Math.max(Runtime.getRuntime().maxMemory() / 8, 2L * SeataFrameDecoder.FRAME_BYTES_MAX));
     }
 
-    /// @throws CorruptedFrameException if there is no memory left
+    /// Reserves memory for a frame until [#release] is called.
+    ///
+    /// @throws CorruptedFrameException if the limit would be exceeded
     void reserve(int bytes) {
         if (reserved.addAndGet(bytes) > bytesMax) {
             reserved.addAndGet(-bytes);

@@ -7,9 +7,10 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
 
-/// Reads frames. An exception, whose message says what the client can do, ends the connection.
+/// Decodes the bytes of a connection into [Frame]s. Invalid input causes an exception, which closes
+/// the connection. The exception's message is logged.
 public final class SeataFrameDecoder extends ByteToMessageDecoder {
-    /// The limit of Seata, too.
+    /// The largest frame that is accepted. Seata's server has the same limit.
     @Limit(of = "request", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
     static final int FRAME_BYTES_MAX = 8 << 20;
 
@@ -32,7 +33,7 @@ public final class SeataFrameDecoder extends ByteToMessageDecoder {
         try {
             check(in, start, length);
         } catch (CorruptedFrameException e) {
-            // Otherwise they would be looked at again when the connection is closed.
+            // Discard the bytes, or Netty would decode them again when the connection closes.
             in.skipBytes(in.readableBytes());
             throw e;
         }
@@ -76,7 +77,7 @@ public final class SeataFrameDecoder extends ByteToMessageDecoder {
             throw new CorruptedFrameException("serialization " + serialization + " with compression " + compression
                     + " is not supported: set transport.serialization=seata and transport.compressor=none");
         }
-        // Properties may follow the head; none is needed here.
+        // Skip the optional properties at the end of the header, which are not needed.
         in.skipBytes(headLength - Frame.HEAD_BYTES);
         return new Frame(TYPES[type], id, MessageReader.read(in.nioBuffer()));
     }

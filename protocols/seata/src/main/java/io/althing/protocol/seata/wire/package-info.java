@@ -1,4 +1,4 @@
-/// Frames and messages of Seata's protocol.
+/// Encodes and decodes the frames and messages of Seata's protocol.
 @NullMarked
 package io.althing.protocol.seata.wire;
 

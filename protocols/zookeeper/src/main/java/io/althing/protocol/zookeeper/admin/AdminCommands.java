@@ -14,14 +14,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The commands of ZooKeeper's admin server, in JSON. A command is allowed if the word of four
-/// letters with the same meaning is.
+/// Serves the HTTP commands of ZooKeeper's admin server, which respond in JSON. A command is
+/// enabled if the equivalent four-letter word is enabled.
 ///
-/// @param textCommands knows what is allowed
+/// @param textCommands decides which four-letter words are enabled
 public record AdminCommands(ConnectionEnvironment environment, TextCommands textCommands) {
     public static final String PATH = "/commands";
 
-    /// Names in paths, with the words of the same meaning.
+    /// Maps the name of each HTTP command to the equivalent four-letter word.
     private static final Map<String, String> WORDS = new TreeMap<>(Map.of(
             "connections", "cons",
             "is_read_only", "isro",
@@ -33,7 +33,7 @@ public record AdminCommands(ConnectionEnvironment environment, TextCommands text
             "watch_summary", "wchs",
             "watches", "wchc"));
 
-    /// Responds to `/commands/NAME`. The word is a name, too.
+    /// Responds to `/commands/NAME`, where `NAME` is the name of a command or its four-letter word.
     public void respond(HttpExchange http, Caller caller) {
         String path = http.request().uri().split("\\?", 2)[0];
         String asked = path.substring(Math.min(path.length(), PATH.length() + 1));

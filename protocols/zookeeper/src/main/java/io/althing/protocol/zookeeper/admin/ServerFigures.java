@@ -16,12 +16,15 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Figures of this member under the names that ZooKeeper gives them and that dashboards use.
+/// Collects the statistics of this member under ZooKeeper's metric names, so that existing
+/// dashboards work.
 final class ServerFigures {
-    /// Clients read the numbers in front to find out what a server can do.
+    /// The version that this server reports. Clients parse the leading numbers to find out which
+    /// features a server supports.
     static final String VERSION = "3.9.5-althing";
 
-    /// ZooKeeper's text, which scripts look for.
+    /// The response while the member cannot serve clients. Scripts search for this exact text of
+    /// ZooKeeper.
     static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     private static final Map<String, Double> QUANTILES =
@@ -35,7 +38,8 @@ final class ServerFigures {
 
     private ServerFigures() {}
 
-    /// Whether any client can connect: there is a leader, or this member serves reads without one.
+    /// Returns whether clients can connect: either there is a leader, or this member serves reads
+    /// in read-only mode.
     static boolean isServing(ConnectionEnvironment environment) {
         return environment.member().status().leaderId() != 0
                 || environment.readOnlyMode().isOn() && !environment.options().isLinearizable();
@@ -58,7 +62,7 @@ final class ServerFigures {
                 .sum();
     }
 
-    /// All nodes, with the root.
+    /// Returns the number of nodes in the tree, including the root.
     static int nodeCount(ConnectionEnvironment environment) {
         return 1 + environment.tree().latest().tree().descendantCount("/");
     }
@@ -143,7 +147,7 @@ final class ServerFigures {
                         .mapToLong(each -> each.completed.sum())
                         .sum());
         Histogram.Values syncs = metrics.journalSync.values();
-        // ZooKeeper's threshold is a second.
+        // Count the syncs that took more than one second, which is ZooKeeper's threshold.
         figures.put(
                 "fsync_threshold_exceed_count",
                 syncs.count() - syncs.cumulative()[-Arrays.binarySearch(syncs.bounds(), 1.0) - 1]);
@@ -169,7 +173,8 @@ final class ServerFigures {
         QUANTILES.forEach((prefix, quantile) -> figures.put(prefix + "_" + name, millis(values.quantile(quantile))));
     }
 
-    /// In milliseconds. The least and the greatest value are estimated from buckets.
+    /// Adds the average, minimum, maximum, count and sum of a histogram. Times are in milliseconds.
+    /// The minimum and maximum are estimated from the buckets.
     private static void addSummary(String name, Histogram.Values values, Map<String, Object> figures) {
         figures.put("avg_" + name, values.count() == 0 ? 0.0 : Math.round(values.sum() * 1e6 / values.count()) / 1e3);
         figures.put("min_" + name, millis(values.quantile(0)));
@@ -186,7 +191,7 @@ final class ServerFigures {
         figures.put("sum_" + name, values.getSum());
     }
 
-    /// Returns 0 for NaN.
+    /// Converts seconds to rounded milliseconds. Returns 0 for NaN.
     private static long millis(double seconds) {
         return Math.round(seconds * 1e3);
     }

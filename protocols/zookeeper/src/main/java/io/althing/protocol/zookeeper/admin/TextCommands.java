@@ -17,16 +17,17 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Responds to words of four letters, which operators and health checks send instead of a first
-/// frame. Runs on the event loop of the connections.
+/// Responds to four-letter words such as `ruok`, which operators and health checks send instead of
+/// a first frame. Runs on the event loop of the connections.
 ///
-/// @param allowed the words that have a response; `*` for all
-/// @param listenUrls for display
-/// @param sessionTimeoutMin for display
-/// @param sessionTimeoutMax for display
+/// @param allowed the enabled words; `*` enables all
+/// @param listenUrls the listen URLs, whose ports `conf` prints
+/// @param sessionTimeoutMin the shortest session timeout, which `conf` prints
+/// @param sessionTimeoutMax the longest session timeout, which `conf` prints
 public record TextCommands(
         Set<String> allowed, List<ListenUrl> listenUrls, Duration sessionTimeoutMin, Duration sessionTimeoutMax) {
-    /// All words, and who may send them. Those for root name nodes or sessions, or reset counts.
+    /// Maps each known word to the access that it requires. Words that reveal nodes or sessions, or
+    /// reset counters, require the role root.
     public static final Map<String, RouteAccess> ACCESS = Stream.concat(
                     Stream.of("conf", "dirs", "envi", "gtmk", "isro", "mntr", "ruok", "srvr", "stat", "wchs")
                             .map(word -> Map.entry(word, RouteAccess.PUBLIC)),
@@ -34,13 +35,13 @@ public record TextCommands(
                             .map(word -> Map.entry(word, RouteAccess.ROOT)))
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
-    /// The words that a member also answers while it serves no client.
+    /// The words that are answered even while the member cannot serve clients.
     private static final Set<String> WITHOUT_STATE = Set.of("envi", "gtmk", "ruok");
 
-    /// The mask of ZooKeeper's default, which has no effect here.
+    /// The response to `gtmk`: ZooKeeper's default trace mask, which has no effect here.
     private static final String TRACE_MASK = "306";
 
-    /// Returns the response; empty if there is no such word.
+    /// Returns the response to a four-letter word, or an empty string if the word is unknown.
     public String respond(
             ConnectionEnvironment environment, ConnectionState asking, String word, Predicate<RouteAccess> isAdmitted) {
         RouteAccess access = ACCESS.get(word);
@@ -92,8 +93,9 @@ public record TextCommands(
         return allowed.contains("*") || allowed.contains(word);
     }
 
-    /// Clients need a date here, and that for Go reads only the form of older ZooKeepers. Builds are
-    /// reproducible, so all of them have this date.
+    /// Returns the version line of `srvr` and `stat`. Clients require a build date in it, and the
+    /// Go client parses only the date format of older ZooKeeper versions. The date is fixed,
+    /// because builds are reproducible.
     private static String version() {
         return "Zookeeper version: " + ServerFigures.VERSION + ", built on 01/01/2026 00:00 GMT\n";
     }

@@ -1,5 +1,5 @@
-/// What operators ask a ZooKeeper server for: words of four letters, and the commands of its admin
-/// server.
+/// Answers ZooKeeper's commands for operators: the four-letter words such as `ruok`, and the HTTP
+/// commands of its admin server.
 @NullMarked
 package io.althing.protocol.zookeeper.admin;
 

@@ -5,12 +5,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// The event loop of all connections, known from the first one on. Tasks before that would find no
-/// connection, and are dropped.
+/// Runs tasks on the event loop that all ZooKeeper connections share. The event loop is unknown
+/// until the first client connects. Earlier tasks are dropped, because they would have no
+/// connection to work on.
 public final class ClientEventLoop implements Executor {
     private volatile @Nullable EventExecutor eventLoop;
 
-    /// Returns whether this is the first connection.
+    /// Remembers the event loop of a new connection, and returns whether this is the first
+    /// connection.
     boolean begin(EventExecutor ofConnection) {
         boolean isFirst = eventLoop == null;
         eventLoop = ofConnection;

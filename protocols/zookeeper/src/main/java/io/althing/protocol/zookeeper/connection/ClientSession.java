@@ -22,15 +22,18 @@ import java.security.SecureRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The session of one connection: a lease that is renewed while the client is active.
+/// Manages the ZooKeeper session of one connection. A session is a lease, which the member renews
+/// as long as the client is active.
 final class ClientSession {
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /// A later renewal would delay the end of the session. ZooKeeper's followers report active sessions
-    /// as often.
+    /// The longest pause between renewals of an active session. A renewal that comes long after the
+    /// client's last request would delay the session's expiry. ZooKeeper's followers report active
+    /// sessions at the same interval.
     private static final long RENEWAL_PAUSE_NANOS_MAX = 1_000_000_000L;
 
-    /// Members create and end sessions themselves, as a client logs in only after it has one.
+    /// The caller for creating and closing sessions. The member acts as root here, because a client
+    /// can log in only after it has a session.
     private static final Caller MEMBER = Caller.of(User.ROOT);
 
     private final ConnectionEnvironment environment;
@@ -38,7 +41,7 @@ final class ClientSession {
     private final String client;
     private @Nullable SessionAttachment attachment;
 
-    /// Whether the client also accepts a connection that serves only reads.
+    /// Whether the client accepts a read-only connection.
     private boolean acceptsReadOnly;
 
     private boolean isReadOnly;
@@ -46,7 +49,7 @@ final class ClientSession {
     private long timeoutNanos;
     private long heardNanos;
 
-    /// When the last successful renewal was sent.
+    /// The time at which the last successful renewal was sent.
     private long renewedNanos;
 
     private boolean isRenewing;
@@ -55,7 +58,8 @@ final class ClientSession {
     /// Whether a renewal was sent and none has succeeded since.
     private boolean isOverdue;
 
-    /// Since when; valid if [#isOverdue].
+    /// The time of the first renewal that is still unconfirmed. Valid only while [#isOverdue] is
+    /// true.
     private long overdueNanos;
 
     ClientSession(ConnectionEnvironment environment, SessionConnection connection, String client) {
@@ -68,11 +72,12 @@ final class ClientSession {
         heardNanos = System.nanoTime();
     }
 
-    /// Creates a session, or continues one that had another connection.
+    /// Handles the first frame of a connection: creates a session, or resumes a session from an
+    /// earlier connection.
     void connect(ByteBuf frame) throws IOException {
         var request = ConnectRequest.read(frame);
         if (request.lastZxidSeen() > environment.tree().latest().zxid()) {
-            // The client knows a later state than this member, and tries another one.
+            // The client has seen a newer state than this member has. After the close, it tries another member.
             connection.close();
             return;
         }
@@ -109,8 +114,9 @@ final class ClientSession {
         return password;
     }
 
-    /// Sessions cannot be created or renewed without a majority. A new client gets one that exists only
-    /// on this connection. Another keeps its own, and continues it later at a member with a majority.
+    /// Accepts a client in read-only mode, in which sessions cannot be created or renewed. A new
+    /// client gets a local session that exists only on this connection. A client with a session
+    /// keeps its id, and can resume the session later at a member that reaches a majority.
     private void connectReadOnly(ConnectRequest request) {
         long id = request.session();
         byte[] password = request.password();
@@ -119,7 +125,8 @@ final class ClientSession {
             id = environment.member().randomId();
             password = newPassword();
         } else if (!environment.tree().latest().tree().hasSession(id, Bytes.wrap(password))) {
-            // This member may not know the session yet, so it cannot say that it has ended.
+            // This member may lag behind and not know the session yet, so it must not report the session as
+            // expired.
             connection.close();
             return;
         }
@@ -133,7 +140,7 @@ final class ClientSession {
             if (result instanceof CommandResult.ModuleResult(var _, ZooKeeperResponse response)) {
                 next.accept(response);
             } else {
-                // The cluster does not accept requests to this state machine yet.
+                // The cluster does not accept requests for the ZooKeeper state machine yet.
                 connection.close();
             }
         };
@@ -143,7 +150,7 @@ final class ClientSession {
 
     private void connected(ConnectRequest request, byte[] password, ZooKeeperResponse response) {
         if (!connection.isOpen()) {
-            // The client has gone; it can still continue the session on another connection.
+            // The client has disconnected. It can still resume the session on another connection.
             return;
         }
         switch (response) {
@@ -161,7 +168,7 @@ final class ClientSession {
     private void connected(ConnectRequest request, SessionAttachment attached, long timeoutMillis, byte[] password) {
         attachment = attached;
         timeoutNanos = timeoutMillis * 1_000_000L;
-        // An old session may be about to end: it is renewed at the next check.
+        // A resumed session may be about to expire, so let the next check renew it.
         renewedNanos = System.nanoTime() - (request.session() == 0 ? 0 : timeoutNanos);
         environment.connections().add(attached.session(), connection);
         connection.write(environment
@@ -170,17 +177,18 @@ final class ClientSession {
         connection.ready();
     }
 
-    /// Whether this connection serves only reads, because the cluster had no majority when it began.
+    /// Returns whether this connection serves only reads, because the member reached no majority
+    /// when the client connected.
     boolean isReadOnly() {
         return isReadOnly;
     }
 
-    /// Whether the session exists only on this connection.
+    /// Returns whether the session exists only on this connection, and is not replicated.
     boolean isLocal() {
         return isLocal;
     }
 
-    /// 0 before the session exists.
+    /// Returns the session id, or 0 before the session exists.
     long id() {
         return attachment == null ? 0 : attachment.session();
     }
@@ -189,7 +197,9 @@ final class ClientSession {
         return timeoutNanos / 1_000_000;
     }
 
-    /// The session that requests are made in.
+    /// Returns the attachment that binds the session to this connection. Writes are made with it.
+    ///
+    /// @throws IllegalStateException if the session does not exist yet
     SessionAttachment attachment() {
         if (attachment == null) {
             throw new IllegalStateException("a request was processed before the session was created");
@@ -197,7 +207,7 @@ final class ClientSession {
         return attachment;
     }
 
-    /// Ends the session because the client asks for it.
+    /// Closes the session at the client's request, responds, and closes the connection.
     void end(Request request) {
         isEnding = true;
         if (isReadOnly) {
@@ -211,7 +221,8 @@ final class ClientSession {
         });
     }
 
-    /// A write found that the session has ended, or that it belongs to another connection.
+    /// Closes the connection after a write found that the session has expired or has moved to
+    /// another connection.
     void lost(Request request, ZooKeeperError error) {
         if (error == ZooKeeperError.SESSION_EXPIRED) {
             connection.respond(request, 0, Response.failed(error.code()));
@@ -219,21 +230,22 @@ final class ClientSession {
         connection.close();
     }
 
-    /// Returns whether the session must be renewed now: the client was active since the last time.
-    /// Closes the connection if it does not have the session any more. Called several times per
-    /// timeout.
+    /// Returns whether the session must be renewed now, because the client was active since the
+    /// last renewal. If it returns true, the caller must renew the session and call
+    /// [#renewalEnded]. It also closes a connection that timed out or can no longer use its
+    /// session. Called several times per session timeout.
     boolean isRenewalDue(long now) {
         if (now - heardNanos > timeoutNanos) {
             connection.abort();
             return false;
         }
         if (connection.credentials().hasLostUser()) {
-            // Its watches end, and the client learns of it when it logs in again.
+            // Closing removes the client's watches. The client learns that its user is gone when it logs in again.
             connection.close();
             return false;
         }
         if (acceptsReadOnly && isReadOnly != environment.readOnlyMode().isOn()) {
-            // The client connects again: there is a majority now, or none any more.
+            // The member has entered or left read-only mode, so the client must reconnect.
             connection.close();
             return false;
         }
@@ -266,12 +278,15 @@ final class ClientSession {
         return true;
     }
 
-    /// A client without a login must not keep the ephemeral nodes, and so the locks, of a deleted user.
+    /// Returns whether the session may be renewed. It may not if the client is not logged in and
+    /// owns ephemeral nodes. Otherwise the client could keep the locks of a deleted user.
     private boolean mayRenew() {
         return connection.credentials().isLoggedIn()
                 || environment.tree().latest().tree().ephemerals(id()).isEmpty();
     }
 
+    /// Records the result of a renewal.
+    ///
     /// @param isRenewed whether the leader responded
     void renewalEnded(long sentNanos, boolean isRenewed) {
         isRenewing = false;
@@ -285,7 +300,7 @@ final class ClientSession {
         if (attachment != null) {
             environment.connections().remove(attachment.session(), connection);
             if (!isEnding && !isReadOnly && heardNanos - renewedNanos > 0 && mayRenew()) {
-                // The last renewal can be a third of the timeout older than the last request.
+                // Renew once more: the last renewal can be a third of the timeout older than the last request.
                 environment.member().keepAlive(attachment.session(), _ -> {});
             }
         }

@@ -10,9 +10,10 @@ import io.althing.protocol.zookeeper.watch.WatchTable;
 import io.althing.protocol.zookeeper.wire.ResponseEncoder;
 import io.netty.channel.Channel;
 
-/// What all connections of a member share. Belongs to their event loop, except for counts.
+/// The objects that all ZooKeeper connections of a member share. Use them only on the event loop of
+/// the connections, unless their class says otherwise.
 ///
-/// @param commands responds to words of four letters
+/// @param commands responds to four-letter words
 public record ConnectionEnvironment(
         Member member,
         ClientAuthentication authentication,
@@ -56,7 +57,7 @@ public record ConnectionEnvironment(
                 traffic);
     }
 
-    /// Adds the handler of a new connection, on its event loop.
+    /// Adds the handler to a new connection. Must be called on the connection's event loop.
     public void open(Channel channel, ClientConnection client) {
         if (eventLoop.begin(channel.eventLoop())) {
             connections.start(channel.eventLoop(), options.sessionTimeoutMin());

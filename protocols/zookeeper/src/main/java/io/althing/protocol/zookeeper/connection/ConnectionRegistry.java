@@ -13,18 +13,21 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The connections with a session, by its id. Renews the sessions of active clients. Belongs to
-/// the event loop of the connections.
+/// Tracks the connections that have a session, by session id. It periodically renews the sessions
+/// of active clients, and limits the memory that connections hold. Use it only on the event loop of
+/// the connections.
 public final class ConnectionRegistry implements AutoCloseable {
-    /// Checks per session timeout.
+    /// The minimum number of checks within the shortest session timeout.
     private static final int CHECKS = 10;
 
-    /// A lease has only two seconds more than its session's timeout, however long that is.
+    /// The longest interval between checks. Long sessions need frequent checks too, because a
+    /// session's lease lasts only two seconds longer than its timeout.
     private static final long CHECK_NANOS_MAX = 400_000_000L;
 
     private static final int RENEWED_TOGETHER_MAX = 1_000;
 
-    /// What all connections may hold together.
+    /// The most memory that all connections together may hold in queued requests and unread
+    /// responses.
     private static final long HELD_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;
 
     private final Member member;
@@ -100,7 +103,8 @@ public final class ConnectionRegistry implements AutoCloseable {
         }
     }
 
-    /// The session belongs to this connection now: closes the one before.
+    /// Registers the connection of a session, and closes the session's previous connection to this
+    /// member.
     void add(long session, SessionConnection connection) {
         var before = bySession.put(session, connection);
         if (before != null) {
@@ -120,7 +124,8 @@ public final class ConnectionRegistry implements AutoCloseable {
         return bySession.values().stream().map(SessionConnection::state).toList();
     }
 
-    /// Sessions that began without a majority, and that no other member knows.
+    /// Returns the number of sessions that were created in read-only mode. No other member knows
+    /// these sessions.
     public long localSessions() {
         return bySession.values().stream()
                 .filter(each -> each.session().isLocal())

@@ -2,13 +2,13 @@ package io.althing.protocol.zookeeper.connection;
 
 import java.util.Set;
 
-/// One connection with a session, for operators.
+/// Describes one connection for the operator commands.
 ///
-/// @param address of the client, with its port
-/// @param queued requests without a response
-/// @param isReading false while so many requests wait that the member reads no further ones
+/// @param address the client's address, with its port
+/// @param queued the number of requests that have no response yet
+/// @param isReading false while the member has paused reading, because too many requests are queued
 /// @param isSyncing whether a request waits for the leader's commit index
-/// @param watchedPaths not a copy: for immediate use
+/// @param watchedPaths a live view of the watched paths, which must be used immediately
 public record ConnectionState(
         String address,
         long session,

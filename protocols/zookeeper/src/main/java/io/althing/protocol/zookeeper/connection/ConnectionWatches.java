@@ -18,14 +18,14 @@ import org.apache.zookeeper.proto.SetWatches;
 import org.apache.zookeeper.proto.SetWatches2;
 import org.jspecify.annotations.Nullable;
 
-/// The watches of one connection: sets and removes them, and sends their events.
+/// Sets and removes the watches of one connection, and sends their events to the client.
 final class ConnectionWatches {
     private static final long NO_ZXID = -1;
 
-    /// The order is that of `AddWatchMode`.
+    /// The watch modes, indexed by the number of ZooKeeper's `AddWatchMode`.
     private static final int[] ADDED_MODES = {WatchMode.PERSISTENT, WatchMode.RECURSIVE};
 
-    /// The order is that of `Watcher.WatcherType`, from 1 on.
+    /// The watch modes, indexed by the number of ZooKeeper's `Watcher.WatcherType` minus 1.
     private static final int[] NAMED_MODES = {
         WatchMode.CHILDREN, WatchMode.DATA, WatchMode.ANY, WatchMode.PERSISTENT, WatchMode.RECURSIVE
     };
@@ -35,7 +35,7 @@ final class ConnectionWatches {
     private final Credentials credentials;
     private final WatchSet watches;
 
-    /// @param client address of the client
+    /// @param client the client's address, for the log
     ConnectionWatches(
             ConnectionEnvironment environment, SessionConnection connection, Credentials credentials, String client) {
         this.environment = environment;
@@ -48,20 +48,22 @@ final class ConnectionWatches {
         return watches;
     }
 
-    /// Returns whether there was memory for the watch, and its user may have it.
+    /// Adds a watch. Returns false if the memory for watches is used up, or the user has reached
+    /// the limit of watches.
     boolean add(String path, int mode) {
         return environment.watches().add(watches, credentials.chargedCaller(), path, mode);
     }
 
     private void send(WatchNotification event) {
-        // A client that may not read the node any more has lost its watch all the same.
+        // A client that may no longer read the node gets no event. A one-time watch is used up anyway.
         if (credentials.mayRead(event.path(), event.acl())) {
             connection.notify(event.frame());
         }
     }
 
-    /// Needs a login, but no role for the path: a recursive watch may be above the nodes that the
-    /// client can read. Each event is checked.
+    /// Adds a persistent watch. This needs a login, but no permission for the path, because a
+    /// recursive watch may be set above the nodes that the client can read. Instead, the permission
+    /// is checked for each event.
     Response add(AddWatchRequest request) {
         if (!credentials.isLoggedIn()) {
             return Response.failed(ZooKeeperError.NO_AUTH.code());
@@ -109,8 +111,9 @@ final class ConnectionWatches {
                 List.of()));
     }
 
-    /// Sets the watches again that the client had on its connection before. Those whose change it
-    /// missed fire at once, as in ZooKeeper whatever the ACL is. Clients log in before they send this.
+    /// Restores the watches that the client had on its previous connection. A one-time watch whose
+    /// node has changed in the meantime fires at once. As in ZooKeeper, the node's ACL is not
+    /// checked for that event. Clients log in before they send this request.
     Response restore(SetWatches2 request) {
         if (!credentials.isLoggedIn()) {
             return Response.failed(ZooKeeperError.NO_AUTH.code());
@@ -143,17 +146,21 @@ final class ConnectionWatches {
         return Response.EMPTY;
     }
 
-    /// @param missedEvent 0 for none
+    /// Sends the event that a watch has missed, or sets the watch again if it has missed none.
+    ///
+    /// @param missedEvent the type of the missed event, or 0 if there is none
     private void restore(String path, int mode, int missedEvent) {
         if (missedEvent != 0) {
             connection.notify(environment.encoder().notification(NO_ZXID, missedEvent, path));
         } else if (!add(path, mode)) {
-            // Clients ignore an error here. Another member may have memory for their watches.
+            // Clients ignore an error response here, so disconnect. Another member may have memory for their
+            // watches.
             connection.close();
         }
     }
 
-    /// The others get neither an event nor a watch: either would show whether the node exists.
+    /// Returns only the paths that the client's roles allow it to read. Other paths get neither an
+    /// event nor a watch, because either would reveal whether the node exists.
     private List<String> readablePaths(@Nullable List<String> sent) {
         return paths(sent).stream().filter(credentials::hasRoleToRead).toList();
     }

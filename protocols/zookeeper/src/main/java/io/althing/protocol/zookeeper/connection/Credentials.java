@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
-/// Who the client of a connection is: its identities for the ACLs of nodes, and its users of the
-/// cluster. Both must allow a request.
+/// Holds the logins of one connection. These are ZooKeeper identities, which node ACLs check, and
+/// users of the cluster, whose roles are checked. A request must pass both checks.
 final class Credentials {
     @Limit(of = "identities of a connection", unit = Limit.Unit.BYTES, beyond = "the login fails")
     private static final int BYTES_MAX = 8 << 10;
@@ -30,7 +30,7 @@ final class Credentials {
     private int sizeBytes;
     private List<String> existingUsers = List.of();
 
-    /// In the order of their logins.
+    /// The users that have logged in, in the order of their logins.
     private final Set<String> users = new LinkedHashSet<>();
 
     private Credentials(Member member, ClientAuthentication authentication, List<Identity> identities, Caller caller) {
@@ -43,9 +43,11 @@ final class Credentials {
         }
     }
 
-    /// @param address IP address of the client
-    /// @param caller the user of its certificate, if certificates are logins
-    /// @param tls null for a connection that is not encrypted
+    /// Creates the initial credentials of a connection from its address and its certificate.
+    ///
+    /// @param address the IP address of the client
+    /// @param caller the user of the client's certificate, if certificates count as logins
+    /// @param tls the TLS handler, or null if the connection is not encrypted
     static Credentials of(
             Member member,
             ClientAuthentication authentication,
@@ -68,20 +70,22 @@ final class Credentials {
         return identities;
     }
 
-    /// Returns the users of the logins, and that for anonymous clients: a login only adds rights.
+    /// Returns the users that have logged in, followed by the user for anonymous clients, if there
+    /// is one. A login therefore only adds permissions.
     private Stream<String> users() {
         return Stream.concat(
                 users.stream(), Stream.ofNullable(authentication.anonymous().user()));
     }
 
-    /// Returns the user whose limits count: the first that has logged in, else that for anonymous clients.
+    /// Returns the user whose limits apply to this connection: the first user that logged in, or
+    /// else the user for anonymous clients.
     Caller chargedCaller() {
         return users.isEmpty()
                 ? authentication.anonymous()
                 : Caller.of(users.iterator().next());
     }
 
-    /// Returns the request with all users of this connection.
+    /// Wraps the request so that it is authorized with all users of this connection.
     Command authenticated(Command.ModuleRequest request) {
         var names = users().toList();
         return names.isEmpty()
@@ -89,7 +93,8 @@ final class Credentials {
                 : new Command.Authenticated(names.getFirst(), names.subList(1, names.size()), request);
     }
 
-    /// Returns whether there was space for it: every write carries all identities into the log.
+    /// Adds an identity, and returns false if the identities would become too large. Their size is
+    /// limited because every write stores all of them in the log.
     boolean add(Identity identity) {
         if (identities.contains(identity)) {
             return true;
@@ -104,7 +109,8 @@ final class Credentials {
         return true;
     }
 
-    /// About how many bytes the identities take in a log entry.
+    /// Returns the approximate number of bytes that the identities and user names add to a log
+    /// entry.
     int sizeBytes() {
         return sizeBytes;
     }
@@ -117,7 +123,7 @@ final class Credentials {
         return identities.stream().anyMatch(identity -> identity.scheme().equals(scheme));
     }
 
-    /// Adds the roles of a user to those of earlier logins, as ZooKeeper adds identities.
+    /// Logs in a user. Earlier logins stay valid, just as ZooKeeper accumulates identities.
     void logIn(String user) {
         if (users.add(user)) {
             sizeBytes += user.length();
@@ -136,7 +142,8 @@ final class Credentials {
         return AclCheck.isAllowed(acl, permission, identities);
     }
 
-    /// True for all clients while authentication is off.
+    /// Returns whether the client acts as some user. Always returns true while authentication is
+    /// off.
     boolean isLoggedIn() {
         return isAdmitted(RouteAccess.USER);
     }
@@ -157,14 +164,14 @@ final class Credentials {
                 || users().anyMatch(user -> authentication.admits(access, Caller.of(user)));
     }
 
-    /// Whether a path is an ancestor of one that the roles let this client read.
+    /// Returns whether the client's roles allow it to read some path below this path.
     boolean hasRoleBelow(String path) {
         var authorizer = member.store().authorizer();
         return users().anyMatch(user -> AclCheck.hasRoleBelow(authorizer, Caller.of(user), path));
     }
 
-    /// To be checked before the node is looked up: a client without a role for it must not learn
-    /// whether it exists.
+    /// Returns whether the client's roles allow it to read the path. Check this before looking up
+    /// the node, because a client without the permission must not learn whether the node exists.
     boolean hasRoleToRead(String path) {
         var store = member.store();
         return !store.auth().isEnabled()

@@ -5,10 +5,10 @@ import io.althing.node.ClusterHealth.MemberHealth;
 import io.althing.node.Member;
 import java.util.List;
 
-/// Counts the members that follow this one while it leads. Any thread.
+/// Counts the followers of this member while it is the leader. Thread-safe.
 ///
-/// The counts are fetched in advance: `nc` closes its side of the connection after the word, so a
-/// response cannot wait for another thread.
+/// The counts are fetched periodically in advance. `nc` closes its side of the connection right
+/// after sending a four-letter word, so the response cannot wait for another thread.
 public final class FollowerCounts {
     private final Member member;
     private volatile List<MemberHealth> followers = List.of();
@@ -17,7 +17,7 @@ public final class FollowerCounts {
         this.member = member;
     }
 
-    /// To be called several times in a second.
+    /// Refreshes the counts. Call this several times per second.
     public void update() {
         var status = member.status();
         if (status.leaderId() == status.memberId()) {
@@ -33,7 +33,8 @@ public final class FollowerCounts {
                 .toList();
     }
 
-    /// Voters and learners, whether they have caught up or not.
+    /// Returns the number of live followers, including learners and followers that have not caught
+    /// up.
     public int alive() {
         return followers.size();
     }

@@ -23,9 +23,10 @@ import org.apache.zookeeper.proto.GetSASLRequest;
 import org.apache.zookeeper.proto.SetSASLResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Adds identities to a connection. While the cluster's authentication is on, a password must be
-/// that of one of its users, whose roles the connection then has. Where anonymous clients are admitted,
-/// any other password is an identity for ACLs only, as in ZooKeeper.
+/// Handles the login requests of one connection, which add identities to it. While the cluster's
+/// authentication is on, a password must belong to a user of the cluster, and the connection gets
+/// that user's roles. If anonymous clients are allowed, any other password is accepted too. As in
+/// ZooKeeper, it then only adds an identity for ACLs.
 final class LoginRequests {
     static final Identity SUPER = new Identity("super", "");
 
@@ -60,8 +61,10 @@ final class LoginRequests {
         this.credentials = credentials;
     }
 
-    /// @param reply receives the response, on the event loop. After an error the connection must be
-    ///     closed
+    /// Handles an `addAuth` request.
+    ///
+    /// @param reply receives the response on the event loop. It must close the connection after an
+    ///     error
     void addAuth(Request request, Consumer<Response> reply) {
         if (!(request.body() instanceof AuthPacket packet) || packet.getAuth() == null) {
             reply.accept(FAILED);
@@ -69,7 +72,7 @@ final class LoginRequests {
         }
         switch (Records.text(packet.getScheme())) {
             case "digest" -> digest(new String(packet.getAuth(), StandardCharsets.UTF_8), reply);
-            // The address is known, so there is nothing to add.
+            // The connection already has the identity of its IP address.
             case "ip" -> reply.accept(Response.EMPTY);
             case "x509" -> reply.accept(credentials.has("x509") ? Response.EMPTY : FAILED);
             default -> reply.accept(FAILED);
@@ -94,14 +97,18 @@ final class LoginRequests {
         }
     }
 
-    /// The password of a user is compared while authentication is off too: ACLs may name that user.
+    /// Returns whether a digest that is not a user's password is accepted as an identity for ACLs.
+    /// The passwords of existing users are still checked, even while authentication is off, because
+    /// ACLs may name these users.
     private boolean acceptsAnyDigest() {
         return !environment.member().store().auth().isEnabled()
                 || environment.authentication().anonymous().user() != null;
     }
 
-    /// Where any digest is accepted, one that is not compared yet can neither be refused nor be taken for a
-    /// wrong password, so it waits. Clients connect again after a close, but give up after an error.
+    /// Checks the password of a user, and replies with the result. If any digest is accepted and
+    /// the password cannot be checked right now, the check is retried, because neither a rejection
+    /// nor a mere ACL identity would be correct. After the last retry the connection is closed:
+    /// clients reconnect after a close, but give up after an error.
     private void compare(String user, String password, Identity identity, int retries, Consumer<Response> reply) {
         User known = environment.member().store().auth().user(user);
         var attempt =
@@ -133,7 +140,7 @@ final class LoginRequests {
         return credentials.add(AclCheck.ofUser(user)) ? Response.EMPTY : FAILED;
     }
 
-    /// As in ACLs: the hash of the user and the password.
+    /// Returns the Base64-encoded SHA-1 hash of `user:password`, as it appears in digest ACLs.
     private static String hash(String login) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-1").digest(login.getBytes(StandardCharsets.UTF_8));
@@ -143,7 +150,7 @@ final class LoginRequests {
         }
     }
 
-    /// One step of a login with SASL.
+    /// Handles one step of a SASL login.
     Response sasl(@Nullable GetSASLRequest request) {
         byte[] token = request == null ? null : request.getToken();
         if (saslLogin == null) {

@@ -3,12 +3,13 @@ package io.althing.protocol.zookeeper.connection;
 import io.althing.platform.permission.RouteAccess;
 import java.util.function.Predicate;
 
-/// Responds to words of four letters, on the event loop of the connections.
+/// Responds to four-letter words such as `ruok`. It is called on the event loop of the connections.
 @FunctionalInterface
 public interface OperatorCommands {
-    /// @param asking the connection that sent the word; it has no session
-    /// @param isAdmitted whether the client has such access
-    /// @return the response; empty if there is no such word
+    /// Returns the response to a word, or an empty string if the word is unknown.
+    ///
+    /// @param asking the connection that sent the word, which has no session
+    /// @param isAdmitted tests whether the client has a given level of access
     String respond(
             ConnectionEnvironment environment, ConnectionState asking, String word, Predicate<RouteAccess> isAdmitted);
 }

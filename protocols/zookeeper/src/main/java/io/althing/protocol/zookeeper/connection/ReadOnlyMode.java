@@ -2,10 +2,12 @@ package io.althing.protocol.zookeeper.connection;
 
 import io.althing.node.Member;
 
-/// Whether this member serves only reads, to clients that accept that: its cluster has no leader that
-/// it could reach, and so no majority. Any thread.
+/// Detects whether this member is in read-only mode, which begins after two seconds without a
+/// leader. In this mode it serves reads to the clients that accept a read-only server. Any thread
+/// may call [#isOn].
 public final class ReadOnlyMode {
-    /// Longer than an election. ZooKeeper waits as long.
+    /// How long the member must be without a leader before read-only mode begins. This is longer
+    /// than an election, and the same as in ZooKeeper.
     private static final long DELAY_NANOS = 2_000_000_000L;
 
     private final Member member;
@@ -16,7 +18,7 @@ public final class ReadOnlyMode {
         this.member = member;
     }
 
-    /// To be called several times in a second, always by the same timer.
+    /// Updates the mode. Call this several times per second, always from the same timer.
     public void update() {
         long now = System.nanoTime();
         if (member.status().leaderId() != 0) {

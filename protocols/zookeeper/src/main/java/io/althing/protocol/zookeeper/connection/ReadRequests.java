@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Responds to the reads of one connection, and sets their watches.
 final class ReadRequests {
-    /// A node cannot be read, with ZooKeeper's error.
+    /// Signals that a read failed, and carries the ZooKeeper error code for the response.
     private static final class RefusedException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -58,7 +58,7 @@ final class ReadRequests {
         }
     }
 
-    /// Most bytes of nodes in the response to one request for several.
+    /// The most bytes of node data and child names in the response to one `multiRead`.
     @Limit(of = "nodes in the response to one `multiRead`", unit = Limit.Unit.BYTES)
     private static final long TOGETHER_BYTES_MAX = 16 << 20;
 
@@ -100,7 +100,7 @@ final class ReadRequests {
         };
     }
 
-    /// Each operation fails by itself.
+    /// Answers a `multiRead`. An operation that fails does not affect the other operations.
     private Response readAll(List<Operation> operations) {
         var parts = new ArrayList<Part>(operations.size());
         long bytes = 0;
@@ -162,7 +162,8 @@ final class ReadRequests {
         return environment.tree().current().tree().children(path(path));
     }
 
-    /// ZooKeeper finds the root for an empty path, too.
+    /// Returns the path that the client sent. As in ZooKeeper, a missing or empty path means the
+    /// root.
     private static String path(@Nullable String sent) {
         return sent == null || sent.isEmpty() ? "/" : sent;
     }
@@ -171,7 +172,8 @@ final class ReadRequests {
         return withWatch ? environment.tree().follow() : environment.tree().current();
     }
 
-    /// Does not check the ACL.
+    /// Returns the node, or null if it does not exist. Checks the client's roles, but not the
+    /// node's ACL.
     private @Nullable Znode find(String path, boolean withWatch) throws RefusedException {
         if (!credentials.hasRoleToRead(path)) {
             throw new RefusedException(ZooKeeperError.NO_AUTH);
@@ -179,7 +181,8 @@ final class ReadRequests {
         return snapshot(withWatch).tree().find(path);
     }
 
-    /// Reads a node that must exist, and watches it.
+    /// Returns a node that must exist and be readable, and sets a watch on it if `withWatch` is
+    /// true.
     private Znode watched(@Nullable String pathOrNull, boolean withWatch, int mode) throws RefusedException {
         String path = path(pathOrNull);
         var node = find(path, withWatch);
@@ -201,13 +204,14 @@ final class ReadRequests {
         }
     }
 
-    /// Also watches a node that does not exist.
+    /// Answers an `exists` request. Unlike other reads, it sets the watch even if the node does not
+    /// exist.
     private Record exists(String path, boolean withWatch) throws RefusedException {
         if (path.indexOf('\0') >= 0) {
             throw new RefusedException(ZooKeeperError.BAD_ARGUMENTS);
         }
-        // kazoo creates a path from its deepest ancestor that exists. So a client learns whether the
-        // ancestors of its own nodes exist, and nothing else about them.
+        // The Python client kazoo creates a path starting at its deepest existing ancestor. So a client may learn
+        // whether the ancestors of its own nodes exist, but nothing else about them.
         boolean isOnlyAncestor = !withWatch && !credentials.hasRoleToRead(path) && credentials.hasRoleBelow(path);
         var node = isOnlyAncestor ? snapshot(false).tree().find(path) : find(path, withWatch);
         if (node != null && !credentials.isAllowed(node.acl(), AclEntry.READ)) {

@@ -3,8 +3,9 @@ package io.althing.protocol.zookeeper.connection;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Counts of one connection, or of all. Any thread may read the numbers of messages; the rest
-/// belongs to the event loop of the connections.
+/// Counts the messages and latencies of one connection, or of all connections. Any thread may read
+/// the received, sent and unavailable counts. Use everything else only on the event loop of the
+/// connections.
 public final class RequestCounts {
     private final LongAdder received = new LongAdder();
     private final LongAdder sent = new LongAdder();
@@ -33,7 +34,8 @@ public final class RequestCounts {
         return unavailable.sum();
     }
 
-    /// Counts a handshake of TLS, until the stage tells whether it has succeeded.
+    /// Counts a TLS handshake as open until the stage completes, and then as failed if the result
+    /// is false.
     public void handshake(CompletionStage<Boolean> isSuccess) {
         openHandshakes++;
         isSuccess.thenAccept(hasSucceeded -> {
@@ -82,7 +84,7 @@ public final class RequestCounts {
         return maxNanos / 1_000_000;
     }
 
-    /// With four digits after the point.
+    /// Returns the average latency in milliseconds, rounded to four decimal places.
     public double averageMillis() {
         return answered == 0 ? 0 : Math.round(totalNanos / 100.0 / answered) / 10_000.0;
     }

@@ -7,9 +7,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Requests of one connection that are not processed yet, in order.
+/// A first-in, first-out queue of the unprocessed requests of one connection.
 final class RequestQueue {
-    /// With more requests or bytes waiting, nothing more is read from the client.
+    /// When this many requests are queued, the member stops reading from the connection.
     @Limit(of = "requests of a connection under way", beyond = "the connection is not read")
     private static final int COUNT_MAX = 1_000;
 
@@ -52,10 +52,11 @@ final class RequestQueue {
         return first;
     }
 
-    /// Removes the writes at the head that can be replicated together.
+    /// Removes and returns the consecutive writes at the head of the queue that can be replicated
+    /// together.
     ///
-    /// @param overheadBytes what each takes in the log besides the request
-    /// @param countMax at least 1
+    /// @param overheadBytes the bytes that each write adds to the log besides the request itself
+    /// @param countMax the most writes to return, at least 1
     List<Request> removeWrites(int overheadBytes, long countMax) {
         var writes = new ArrayList<Request>();
         long bytes = 0;
@@ -66,7 +67,7 @@ final class RequestQueue {
                 && writes.size() < Math.min(countMax, TOGETHER_MAX)
                 && (writes.isEmpty() || bytes + waiting.peek().sizeBytes() + overheadBytes <= TOGETHER_BYTES_MAX)) {
             bytes += waiting.peek().sizeBytes() + overheadBytes;
-            // It writes the data of the node again, however short the request is.
+            // An ACL change ends the batch: it rewrites the node's data, which can be far larger than the request.
             hasAclChange = waiting.peek().type() == OpCode.SET_ACL;
             writes.add(remove());
         }

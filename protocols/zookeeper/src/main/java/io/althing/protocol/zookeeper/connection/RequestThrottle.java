@@ -14,16 +14,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Holds the requests of one connection to the limits of its user. The protocol has no "try later" that
-/// all clients know, so requests above a rate wait in their queue. Belongs to the event loop.
+/// Applies the user's limits to the requests of one connection. The protocol has no "try later"
+/// response that all clients know, so requests above the rate limit wait in their queue. Use it
+/// only on the event loop.
 final class RequestThrottle {
     private static final System.Logger LOG = System.getLogger(RequestThrottle.class.getName());
     private static final int PING_XID = -2;
 
+    /// Limits the rate of log lines about rejected clients.
     @GuardedBy("itself")
     private static final LogThrottle REFUSALS = new LogThrottle();
 
-    /// These keep a session alive, or come before its user is known.
+    /// The request types that are never throttled, because they maintain the session or come before
+    /// the user is known.
     private static final Set<Integer> FREE = Set.of(OpCode.PING, OpCode.AUTH, OpCode.SASL, OpCode.CLOSE_SESSION);
 
     private final ConnectionEnvironment environment;
@@ -46,10 +49,12 @@ final class RequestThrottle {
         this.credentials = credentials;
     }
 
-    /// Charges the next request to the user. Returns false if it must wait, or if the user has too many
-    /// connections: then this one is closed, and the client tries another member.
+    /// Charges the next request to the user, and returns whether it may be processed now. Returns
+    /// false if the request must wait for the rate limit. Also returns false if the user has too
+    /// many connections. In that case the connection is closed, and the client tries another
+    /// member.
     ///
-    /// @param resume runs after the wait
+    /// @param resume the task to run when the wait is over
     boolean admit(Request next, Runnable resume) {
         if (FREE.contains(next.type())) {
             return true;
@@ -66,7 +71,8 @@ final class RequestThrottle {
         return false;
     }
 
-    /// Removes the writes that are replicated together. The first of them is admitted.
+    /// Removes the next batch of writes from the queue, and charges them to the user. The first
+    /// write must already have been charged by [#admit].
     List<Request> removeWrites(RequestQueue requests) {
         List<Request> writes = requests.removeWrites(credentials.sizeBytes(), meter.batchMax());
         for (int i = 1; i < writes.size(); i++) {
@@ -87,7 +93,7 @@ final class RequestThrottle {
         }
     }
 
-    /// The protocol cannot tell the client why its connection ends.
+    /// Logs why a client is disconnected, because the protocol cannot tell the client the reason.
     private void logRefusal(RequestException refusal) {
         String reason = RequestErrors.plainText(refusal);
         synchronized (REFUSALS) {
@@ -101,9 +107,10 @@ final class RequestThrottle {
         }
     }
 
-    /// The client's pings wait behind its requests or are not read, and some clients send none while they
-    /// receive something. Neither side must take the other for dead; clients accept the response to a ping
-    /// at any time.
+    /// Resumes after a wait, and keeps both sides from treating the connection as dead. The
+    /// client's pings are stuck behind its requests, and some clients send no pings while they
+    /// receive data. So the wait counts as client activity. If the wait continues, the client is
+    /// sent a ping response, which clients accept at any time.
     private void waited(Runnable resume) {
         isWaiting = false;
         if (connection.isOpen()) {

@@ -12,13 +12,15 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.jspecify.annotations.Nullable;
 
-/// A login with SASL's mechanism DIGEST-MD5, which needs the passwords themselves.
+/// The server side of one SASL login with the mechanism DIGEST-MD5. This mechanism needs the
+/// passwords in plain text.
 final class SaslLogin {
     private static final System.Logger LOG = System.getLogger(SaslLogin.class.getName());
 
     private static final String MECHANISM = "DIGEST-MD5";
 
-    /// The names that ZooKeeper's clients expect.
+    /// The SASL protocol name that ZooKeeper's clients expect. They also expect the server name
+    /// below.
     private static final String PROTOCOL = "zookeeper";
 
     private static final String SERVER = "zk-sasl-md5";
@@ -29,8 +31,9 @@ final class SaslLogin {
         this.saslServer = saslServer;
     }
 
-    /// @param passwords by user
-    /// @return null if there are no users
+    /// Starts a login. Returns null if no users are configured or the mechanism is not available.
+    ///
+    /// @param passwords the password of each user
     static @Nullable SaslLogin start(Map<String, String> passwords) {
         if (passwords.isEmpty()) {
             return null;
@@ -64,7 +67,8 @@ final class SaslLogin {
         }
     }
 
-    /// Returns what the client needs for its next step; null if it has failed.
+    /// Evaluates the client's token and returns the next challenge, or null if the login has
+    /// failed.
     byte @Nullable [] next(byte[] token) {
         try {
             byte[] challenge = saslServer.evaluateResponse(token);
@@ -75,7 +79,7 @@ final class SaslLogin {
         }
     }
 
-    /// The user who has logged in; null before the last step.
+    /// Returns the user who has logged in, or null until the login is complete.
     @Nullable
     String user() {
         return saslServer.isComplete() ? saslServer.getAuthorizationID() : null;

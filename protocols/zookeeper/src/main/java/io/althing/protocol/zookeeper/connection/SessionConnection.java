@@ -28,8 +28,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.zookeeper.proto.GetSASLRequest;
 
-/// One connection of a client. Its requests are processed in order, and so are the responses:
-/// consecutive writes together, a read once all earlier writes are applied here.
+/// Handles one connection of a ZooKeeper client. Requests are processed and answered in order.
+/// Consecutive writes are replicated together. A read is served after all earlier writes of the
+/// connection are applied on this member.
 final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     /// A client that does not read its events is disconnected when so many bytes wait for it.
     @Limit(of = "events that a client has not read", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
@@ -37,14 +38,15 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     private static final long RETRY_MILLIS = 20;
 
-    /// A client must have a session after this time.
+    /// A connection that has no session after this time is closed.
     @Limit(of = "time until a connection has a session", unit = Limit.Unit.SECONDS, beyond = "the connection is closed")
     private static final long CONNECT_SECONDS_MAX = 10;
 
-    /// Time to read the last responses before the connection is closed.
+    /// How long a client has to read its last responses before a closing connection is dropped.
     private static final long LAST_SECONDS_MAX = 5;
 
-    /// After so much time with the requests of one connection, others have their turn.
+    /// After processing one connection's requests for this long, the event loop serves other
+    /// connections.
     private static final long TURN_NANOS_MAX = 2_000_000;
 
     private final ConnectionEnvironment environment;
@@ -59,7 +61,8 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     private final RequestCounts counts = new RequestCounts();
     private final long establishedMillis = System.currentTimeMillis();
 
-    /// Whether the session or the request before is being processed elsewhere.
+    /// Whether processing is paused until the session is established or the previous request
+    /// completes.
     private boolean isBusy = true;
 
     private boolean isProcessing;
@@ -67,7 +70,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
     private boolean isClosed;
     private boolean isSyncing;
 
-    /// Everything that was committed before this moment is applied here.
+    /// All writes that were committed before this time are known to be applied on this member.
     private long currentAsOfNanos = System.nanoTime();
 
     SessionConnection(ConnectionEnvironment environment, Channel channel, ClientConnection client) {
@@ -118,14 +121,16 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         }
     }
 
-    /// Requests that arrived together are processed together: the first write alone would delay the
-    /// others until it is replicated.
+    /// Processes the queued requests once all available input is read. This lets writes that
+    /// arrived together form one batch. If the first write were sent alone, the others would wait
+    /// for its replication.
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         process();
     }
 
-    /// Continues with the next request.
+    /// Resumes processing the queued requests, after the session was established or a request has
+    /// completed.
     void ready() {
         isBusy = false;
         process();
@@ -133,7 +138,8 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     private void process() {
         if (isProcessing) {
-            // A response was there at once: the loop below continues.
+            // This is a reentrant call after an immediate response. The running loop continues with the next
+            // request.
             return;
         }
         isProcessing = true;
@@ -146,7 +152,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
             if (!throttle.admit(requests.first(), this::process)) {
                 break;
             }
-            // All writes need a login. Without one, each is refused by itself.
+            // All writes need a login. Without a login they are not batched, and are rejected one by one.
             List<Request> writes = credentials.isLoggedIn() ? throttle.removeWrites(requests) : List.of();
             if (writes.isEmpty()) {
                 process(requests.remove());
@@ -232,7 +238,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         respond(request, 0, response);
         environment.traffic().readLatency.observe(System.nanoTime() - request.arrivedNanos());
         if (response.error() == ZooKeeperError.UNIMPLEMENTED.code()) {
-            // As ZooKeeper does.
+            // ZooKeeper also closes the connection after an unimplemented request.
             close();
         }
     }
@@ -268,7 +274,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         return session;
     }
 
-    /// With the port.
+    /// Returns the client's IP address and port.
     private String address() {
         String address = String.valueOf(channel.remoteAddress());
         return address.substring(address.indexOf('/') + 1);
@@ -287,12 +293,13 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
                 watches.set().paths());
     }
 
-    /// Makes a request to the member and passes its result on, on the event loop. Without a result
-    /// the client must not send more through this connection: whether the request took effect is
-    /// unknown.
+    /// Sends a request to the member, and passes the result to `next` on the event loop. If there
+    /// is no result, the connection is closed. It is then unknown whether the request took effect,
+    /// so the client must not send more requests on this connection.
     ///
-    /// @param attempt calls back with the outcome. Repeated while the member has too much to do:
-    ///     clients that were disconnected would only come back
+    /// @param attempt starts the request and passes its outcome to the given callback. It is
+    ///     retried while the member is overloaded, because disconnected clients would only
+    ///     reconnect
     <T> void submit(Consumer<Consumer<Outcome<T>>> attempt, Consumer<T> next) {
         Consumer<Outcome<T>> reply = outcome -> environment.eventLoop().execute(() -> {
             if (outcome instanceof Outcome.Answered<T>(var value)) {
@@ -318,7 +325,8 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         close();
     }
 
-    /// Memory of requests that wait, and of responses that the client has not read.
+    /// Returns the approximate memory held by queued requests and by responses that the client has
+    /// not read.
     long heldBytes() {
         return requests.sizeBytes() + channel.bytesBeforeWritable();
     }
@@ -327,7 +335,9 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         return channel.isActive() && !isClosed;
     }
 
-    /// @param zxid of the change that the request made; 0 if it made none
+    /// Sends the response to a request, and records its latency.
+    ///
+    /// @param zxid the zxid of the change that the request made, or 0 if it made no change
     void respond(Request request, long zxid, Response response) {
         long shown = zxid == 0 ? environment.tree().current().zxid() : zxid;
         environment.traffic().responded(response, isOpen());
@@ -337,7 +347,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         counts.answered(tookNanos);
     }
 
-    /// Sends an event, which no request waits for.
+    /// Sends a watch event. Disconnects the client if it has too many unread bytes.
     void notify(byte[] event) {
         environment.traffic().count(TrafficCounts.Event.WATCH_BYTES, isOpen() ? event.length - Integer.BYTES : 0);
         write(event);
@@ -346,8 +356,8 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         }
     }
 
-    /// Does nothing once the connection is being closed: a client that misses an event must not see
-    /// a later state.
+    /// Sends a frame, unless the connection is closing. A client that has missed an event must not
+    /// see a later state.
     void write(byte[] frame) {
         if (isClosed || !channel.isActive()) {
             return;
@@ -358,7 +368,8 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         Channels.logFailure(channel.writeAndFlush(Unpooled.wrappedBuffer(frame), channel.voidPromise()));
     }
 
-    /// Closes the connection after what was written to it, if the client reads that soon.
+    /// Closes the connection after the pending output is sent, or after five seconds if the client
+    /// does not read it.
     void close() {
         if (isClosed) {
             return;
@@ -368,7 +379,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
         Background.schedule(channel.eventLoop(), () -> Channels.close(channel), LAST_SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    /// Closes the connection of a client that does not read.
+    /// Closes the connection at once, and discards the pending output.
     void abort() {
         environment.traffic().count(TrafficCounts.Event.CONNECTION_DROP_COUNT, isOpen() ? 1 : 0);
         isClosed = true;

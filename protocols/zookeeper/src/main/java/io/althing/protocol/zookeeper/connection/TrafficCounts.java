@@ -12,7 +12,8 @@ import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 
-/// What all connections of a member have done since its start, for `mntr`. Belongs to their event loop.
+/// Counts the traffic of all connections since the member started, for the command `mntr`. Use it
+/// only on the event loop of the connections.
 public final class TrafficCounts {
     public final Histogram readLatency = Histogram.doubling(0.0001, 18);
     public final Histogram updateLatency = Histogram.doubling(0.0001, 18);
@@ -21,34 +22,34 @@ public final class TrafficCounts {
     private final Sizes proposals = new Sizes();
     private long receivedBytes;
 
-    /// The events that are counted, named as ZooKeeper's metrics are.
+    /// The events that are counted. Each name, in lower case, is the name of a ZooKeeper metric.
     enum Event {
         AUTH_FAILED_COUNT,
         CONNECTION_REQUEST_COUNT,
         /// Connections that the member has closed, because of a limit or because it could not serve them.
         CONNECTION_DROP_COUNT,
-        /// Connections that had no session in time.
+        /// Connections that were closed because they did not establish a session in time.
         SESSIONLESS_CONNECTIONS_EXPIRED,
-        /// Connections that a limit of sessions or of their user has refused.
+        /// Connections that were rejected by the limit on sessions or by a limit of their user.
         CONNECTION_REJECTED,
         /// Connections that got no session because the cluster could not serve them.
         CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING,
-        /// Requests to continue a session.
+        /// Requests to resume an existing session.
         CONNECTION_REVALIDATE_COUNT,
-        /// Those of them that had to go to another member, the leader.
+        /// Requests to resume a session that this member had to forward to the leader.
         REVALIDATE_COUNT,
-        /// Connections that were closed because all together held too much memory.
+        /// Connections that were closed because all connections together held too much memory.
         LARGE_REQUESTS_REJECTED,
         NON_MTLS_LOCAL_CONN_COUNT,
         NON_MTLS_REMOTE_CONN_COUNT,
-        /// How often a request has waited for the rate of its user.
+        /// Waits of a request for the rate limit of its user.
         REQUEST_THROTTLE_WAIT_COUNT,
         THROTTLED_OPS,
-        /// Responses for a connection that had ended.
+        /// Responses that were dropped because their connection was already closed.
         STALE_REPLIES,
-        /// Requests that still waited when their connection ended.
+        /// Requests that were still queued when their connection closed.
         STALE_REQUESTS,
-        /// Bytes of the events that were sent, without the length in front.
+        /// Bytes of the watch events that were sent, without their length prefix.
         WATCH_BYTES
     }
 
@@ -61,7 +62,8 @@ public final class TrafficCounts {
             last = bytes;
         }
 
-        /// As in ZooKeeper, all are -1 before the first.
+        /// Adds the last, smallest and largest size to the map. As in ZooKeeper, they are -1 until
+        /// a size is recorded.
         void put(String name, Map<String, Object> out) {
             out.put("last_" + name, last);
             out.put("min_" + name, last < 0 ? last : all.getMin());
@@ -81,6 +83,8 @@ public final class TrafficCounts {
         }
     }
 
+    /// Counts a response if it is stale or reports throttling.
+    ///
     /// @param isHeard whether the client is still connected
     void responded(Response response, boolean isHeard) {
         if (!isHeard) {
@@ -109,7 +113,7 @@ public final class TrafficCounts {
         for (Event event : Event.values()) {
             out.put(event.name().toLowerCase(Locale.ROOT), figures.getOrDefault(event, 0L));
         }
-        // ZooKeeper can be set to process them all the same.
+        // ZooKeeper can be configured to process stale requests. Here they are always dropped.
         out.put("stale_requests_dropped", figures.getOrDefault(Event.STALE_REQUESTS, 0L));
         responses.put("client_response_size", out);
         proposals.put("proposal_size", out);

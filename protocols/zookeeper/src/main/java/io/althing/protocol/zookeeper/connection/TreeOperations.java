@@ -27,9 +27,11 @@ import org.apache.zookeeper.proto.SetDataRequest;
 import org.apache.zookeeper.proto.SetDataResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Translates requests that change nodes, and their results.
+/// Translates ZooKeeper's write requests into operations of the state machine, and their results
+/// into responses.
 final class TreeOperations {
-    /// The flags of a create request, as in `CreateMode`.
+    /// The mode of a create request. The ordinal equals the request's flags, as in ZooKeeper's
+    /// `CreateMode`.
     private enum CreateMode {
         PERSISTENT(NodeKind.PERSISTENT, false),
         EPHEMERAL(NodeKind.EPHEMERAL, false),
@@ -66,7 +68,8 @@ final class TreeOperations {
         };
     }
 
-    /// Returns null if an operation has invalid arguments, or does not change anything.
+    /// Returns the operations of a write request, or null if one of them has invalid arguments or
+    /// is not allowed in a write.
     static @Nullable List<TreeOperation> of(Request request) {
         var operations = new ArrayList<TreeOperation>(request.operations().size());
         for (Operation each : request.operations()) {
@@ -102,8 +105,9 @@ final class TreeOperations {
         };
     }
 
-    /// Nodes with a TTL need the request that has one. Only the request for containers creates some;
-    /// others with that flag create ordinary nodes.
+    /// Returns the mode for the flags of a create request, or null if the flags are invalid. TTL
+    /// flags are valid exactly in a `createTTL` request. Only a `createContainer` request creates a
+    /// container; other requests with the container flag create a persistent node.
     private static @Nullable CreateMode mode(int flags, int type) {
         if (flags < 0 || flags >= CreateMode.BY_FLAGS.length) {
             return null;
@@ -121,7 +125,9 @@ final class TreeOperations {
                 Records.text(path), Records.bytes(data), Records.entries(acl), mode.kind, mode.isSequential, ttlMillis);
     }
 
-    /// @param results one for each operation of the request
+    /// Builds the response to a successful write.
+    ///
+    /// @param results one result for each operation of the request
     static Response succeeded(Request request, List<OperationResult> results) {
         if (request.type() != OpCode.MULTI) {
             Record record = record(request.type(), results.getFirst());
@@ -148,7 +154,9 @@ final class TreeOperations {
         };
     }
 
-    /// @param failed the position of the operation that failed
+    /// Builds the response to a failed write.
+    ///
+    /// @param failed the index of the operation that failed
     static Response failed(Request request, ZooKeeperError error, int failed) {
         if (request.type() != OpCode.MULTI) {
             return Response.failed(error.code());

@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/// Writes of one connection that are replicated together: all of them, in order, or none. Only then
-/// is the next group sent, so a failure never leaves a gap between the writes of a session. Each
-/// write is a change of its own and may be refused by itself.
+/// A batch of writes from one connection. Either all writes are replicated, in order, or none is.
+/// The next batch is sent only afterwards, so a failure never leaves a gap in the writes of a
+/// session. Each write is still a separate change, which may be rejected on its own.
 final class WriteGroup {
     private final List<Request> requests;
 
-    /// One for each request that is valid.
+    /// One command for each valid request, in order.
     private final List<Command> commands;
 
     private final List<Boolean> isValid;
@@ -52,13 +52,15 @@ final class WriteGroup {
 
     /// Receives the response to each request, in order.
     interface Responder {
-        /// @param zxid of the change; 0 if nothing has changed
+        /// Receives the response to one request.
+        ///
+        /// @param zxid the zxid of the change, or 0 if nothing has changed
         void respond(Request request, long zxid, Response response);
 
-        /// The session has ended, or belongs to another connection.
+        /// Called if the session has expired or has moved to another connection.
         void sessionLost(Request request, ZooKeeperError error);
 
-        /// The cluster does not accept requests to this state machine yet.
+        /// Called if the cluster does not accept requests for the ZooKeeper state machine yet.
         void unavailable();
     }
 

@@ -1,4 +1,5 @@
-/// Connections of clients: handshake, sessions, and requests in order.
+/// Handles the connections of ZooKeeper's clients: the handshake, sessions, logins, and the
+/// processing of requests in order.
 @NullMarked
 package io.althing.protocol.zookeeper.connection;
 

@@ -13,22 +13,25 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// The state of the tree that connections read, and the events of their watches. Both advance
-/// together: a state becomes visible after its events were sent. So a watch that is set together
-/// with a read fires for exactly the changes after what the read returned, and no client sees a
-/// change before its event.
+/// Provides the state of the tree that connections read, and fires the watch events for its
+/// changes. A new state becomes visible only after its events were sent. So a watch that is set by
+/// a read fires for exactly the changes after that read, and no client sees a change before its
+/// event.
 ///
 /// While there are no watches, connections read the latest published state, and changes of the tree
 /// cost nothing here.
 ///
-/// [io.althing.platform.read.StateAccess] cannot do this. It reads the latest state on other threads, which
-/// may be ahead of the events, and it checks roles, whereas each node has an ACL of its own.
+/// [io.althing.platform.read.StateAccess] cannot be used instead. It reads the latest state on
+/// other threads, which may be ahead of the events. It also checks only roles, whereas each node
+/// has its own ACL.
 ///
-/// Belongs to the event loop of the connections, except for [#published].
+/// Use this class only on the event loop of the connections. Only [#published] runs on another
+/// thread.
 public final class TreeFollower implements AutoCloseable {
     private static final int POLL_BYTES_MAX = 1 << 20;
 
-    /// Each poll returns up to 1,000 changes, and one publication has some thousands at most.
+    /// The most polls in one attempt to read the pending events. A poll returns up to 1,000
+    /// changes, and one published state has a few thousand at most.
     private static final int POLLS_MAX = 50;
 
     private final Member member;
@@ -41,7 +44,8 @@ public final class TreeFollower implements AutoCloseable {
 
     private @Nullable TreeSnapshot current;
 
-    /// @param interrupted called when events were missed: all watches have to be set again
+    /// @param interrupted called when events were lost, so that clients must set all their watches
+    ///     again
     public TreeFollower(Member member, WatchTable watches, Executor eventLoop, Runnable interrupted) {
         this.member = member;
         this.watches = watches;
@@ -54,7 +58,7 @@ public final class TreeFollower implements AutoCloseable {
                 .watches(ZooKeeperModule.NUMBER)
                 .open(KeyRange.single(TreeEvents.KEY), 0, true, false, false, this::published);
         storeWatcher = opened;
-        // It calls back once it was found to have no more events.
+        // Poll once: the watcher only calls back after a poll has found no more events.
         takeEvents(opened);
         if (isReplaced(member.store())) {
             // The state that is read next may be older than the first event.
@@ -62,12 +66,14 @@ public final class TreeFollower implements AutoCloseable {
         }
     }
 
-    /// Whether a snapshot is replacing the store: watches have its state before the member returns it.
+    /// Returns whether a snapshot is replacing the store. During the replacement, the store's
+    /// watches are already at the snapshot's revision while the member still returns the old state.
     private static boolean isReplaced(StoreView store) {
         return store.watches(ZooKeeperModule.NUMBER).revision() > store.revision();
     }
 
-    /// Returns null if there are too many to read here, or some are compacted.
+    /// Returns all pending events of the watcher, or null if there are too many or some have been
+    /// compacted.
     private static @Nullable List<KeyEvent> takeEvents(StoreWatcher from) {
         var keyEvents = new ArrayList<KeyEvent>();
         for (int i = 0; i < POLLS_MAX; i++) {
@@ -89,8 +95,9 @@ public final class TreeFollower implements AutoCloseable {
         return null;
     }
 
-    /// The tree has changed. Called on the applying thread before anything else learns of the new
-    /// state: the event loop therefore knows it before it handles the result of a write.
+    /// Passes a change of the tree to the event loop. It is called on the applying thread before
+    /// anything else learns of the new state. So the event loop receives the new state before it
+    /// handles the result of a write.
     private void published() {
         var watcher = storeWatcher;
         if (watcher == null) {
@@ -107,7 +114,8 @@ public final class TreeFollower implements AutoCloseable {
     }
 
     private void interrupt(StoreWatcher watcher) {
-        // Otherwise it was closed meanwhile, and there were no watches.
+        // If this is no longer the current watcher, it was closed because no watches were left, and nothing was
+        // lost.
         if (watcher.equals(storeWatcher)) {
             close();
             current = null;
@@ -118,11 +126,11 @@ public final class TreeFollower implements AutoCloseable {
     private void advance(TreeSnapshot next, List<KeyEvent> keyEvents) {
         var before = current;
         if (before == null || next.revision() <= before.revision()) {
-            // Read from the store after these events were published.
+            // The current state was read after these events were published, so it already includes them.
             return;
         }
         for (KeyEvent keyEvent : keyEvents) {
-            // An event that the last watcher has also received was fired already.
+            // Skip events that the current state already includes. The previous watcher may have fired them.
             if (keyEvent.pair().modRevision() > before.revision()) {
                 watches.fire(TreeEvents.of(keyEvent.pair()), before.tree(), next.tree());
             }
@@ -130,7 +138,7 @@ public final class TreeFollower implements AutoCloseable {
         current = next;
     }
 
-    /// Moves on to the latest state that may be read.
+    /// Advances to the latest state that connections may read, and returns it.
     public TreeSnapshot latest() {
         if (storeWatcher != null && watches.isEmpty()) {
             close();
@@ -144,17 +152,19 @@ public final class TreeFollower implements AutoCloseable {
         return known;
     }
 
-    /// The state of the last call of [#latest] or [#follow]: what belongs together is read from one
-    /// state.
+    /// Returns the current state without advancing it, so that related reads in one task see the
+    /// same state.
     public TreeSnapshot current() {
         var known = current;
         return known == null ? latest() : known;
     }
 
-    /// The state to read for a watch that is set in the same task.
+    /// Starts following the changes of the tree, if necessary, and returns the current state. Use
+    /// this state for a read that sets a watch in the same task.
     public TreeSnapshot follow() {
         if (storeWatcher == null) {
-            // In this order: every later change is passed on, or is in the state that is read next.
+            // Open the watcher before reading the state, so that every change is either in the state or arrives as
+            // an event.
             open();
             current = TreeSnapshot.of(member.store());
         }

@@ -4,7 +4,7 @@ import io.althing.feature.zookeeper.state.ZnodeTree;
 import io.althing.feature.zookeeper.state.ZooKeeperModule;
 import io.althing.store.StoreView;
 
-/// The tree at one published state. For one thread.
+/// A read-only view of the tree at one published revision. Not thread-safe.
 public final class TreeSnapshot {
     private static final long UNKNOWN = -1;
 
@@ -26,12 +26,12 @@ public final class TreeSnapshot {
         return tree;
     }
 
-    /// The store's revision, which other modules advance, too.
+    /// Returns the revision of the store, which also grows with changes outside of the tree.
     long revision() {
         return revision;
     }
 
-    /// The last change of the tree.
+    /// Returns the zxid of the last change of the tree.
     public long zxid() {
         if (zxid == UNKNOWN) {
             zxid = tree.zxid();

@@ -7,7 +7,7 @@ import io.althing.protocol.zookeeper.wire.ResponseEncoder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An event for the watches of one path. Its frame is the same for all clients.
+/// A watch event for one path. Its frame is encoded once and sent to all watching clients.
 public final class WatchNotification {
     public static final int NODE_CREATED = 1;
     public static final int NODE_DELETED = 2;
@@ -47,8 +47,9 @@ public final class WatchNotification {
         return frame;
     }
 
-    /// Decides who may learn of the event. A deleted node has the ACL that it had. One that was
-    /// created and deleted since the last state has that of the next node above.
+    /// Returns the ACL that decides who may receive the event. For a deleted node, this is the ACL
+    /// that it had. For a node that was both created and deleted since the previous state, it is
+    /// the ACL of the nearest existing ancestor.
     public List<AclEntry> acl() {
         if (acl == null) {
             acl = acl(path);

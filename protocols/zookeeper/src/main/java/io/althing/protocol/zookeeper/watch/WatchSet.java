@@ -8,19 +8,19 @@ import java.util.function.Consumer;
 
 /// The watches of one connection.
 public final class WatchSet {
-    /// [WatchMode]s by path.
+    /// The [WatchMode] flags for each watched path.
     final Map<String, Byte> modes = new HashMap<>();
 
     final String client;
     final Consumer<WatchNotification> receiver;
 
-    /// Counts each watched path for the user.
+    /// Counts each watched path against the user's limit of watches.
     final WatchCounter counter;
 
-    /// About how much memory the watches take.
+    /// The approximate memory that these watches use.
     long bytes;
 
-    /// @param client its address, for logs
+    /// @param client the client's address, for the log
     /// @param receiver sends events to the client
     public WatchSet(String client, Consumer<WatchNotification> receiver, WatchCounter counter) {
         this.counter = counter;
@@ -28,7 +28,7 @@ public final class WatchSet {
         this.receiver = receiver;
     }
 
-    /// Whether there is a watch of this path with one of these modes.
+    /// Returns whether the path has a watch with at least one of the given [WatchMode] flags.
     public boolean has(String path, int ofModes) {
         return (modes.getOrDefault(path, (byte) 0) & ofModes) != 0;
     }

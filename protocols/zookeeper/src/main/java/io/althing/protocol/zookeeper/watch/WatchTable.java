@@ -18,24 +18,25 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// All watches of this member's clients. Belongs to the event loop of the connections.
+/// Indexes the watches of all clients of this member by path, and fires them. Use it only on the
+/// event loop of the connections.
 ///
-/// Clients may set millions, most of them on paths that no other client watches. Such a watch takes two
-/// entries of hash tables, and no object of its own.
+/// Clients may set millions of watches, most of them on paths that no other client watches. To save
+/// memory, such a watch uses only two hash table entries and no object of its own.
 public final class WatchTable {
     private static final System.Logger LOG = System.getLogger(WatchTable.class.getName());
 
-    /// Memory of a watch besides its path.
+    /// The estimated memory of one watch, not counting its path.
     private static final int WATCH_BYTES = 160;
 
-    /// Watches that are removed in one task, so that other connections do not wait.
+    /// The most watches that one task removes, so that other connections do not have to wait.
     private static final int REMOVED_AT_ONCE = 10_000;
 
     private final Executor eventLoop;
     private final ResponseEncoder encoder;
     private final long bytesMax = Runtime.getRuntime().maxMemory() / 4;
 
-    /// Paths that one connection watches.
+    /// The paths that a single connection watches.
     private final Map<String, WatchSet> single = new HashMap<>();
 
     /// Paths that several connections watch.
@@ -56,13 +57,13 @@ public final class WatchTable {
         return count.get() == 0;
     }
 
-    /// Any thread.
+    /// Returns the number of watches, counting each path once per connection. Thread-safe.
     public long count() {
         return count.get();
     }
 
-    /// Whether a connection may set no more watches: all together take too much memory, or its own
-    /// take half of that.
+    /// Returns whether the connection may set no more watches. That is the case when all watches
+    /// together reach the memory limit, or this connection's watches reach half of it.
     private boolean isFull(WatchSet watches) {
         return bytes >= bytesMax || watches.bytes >= bytesMax / 2;
     }
@@ -81,12 +82,13 @@ public final class WatchTable {
         }
     }
 
-    /// How many paths are watched.
+    /// Returns the number of distinct watched paths.
     public int pathCount() {
         return single.size() + shared.size();
     }
 
-    /// Returns whether there was memory for the watch, and its user may have it.
+    /// Adds a watch. Returns false if the memory for watches is used up, or the user has reached
+    /// the limit of watches.
     public boolean add(WatchSet watches, Caller caller, String path, int mode) {
         if (isFull(watches)) {
             logRefusal(watches);
@@ -125,7 +127,7 @@ public final class WatchTable {
         }
     }
 
-    /// Removes these modes of a watch.
+    /// Removes the given [WatchMode] flags from the connection's watch on the path.
     public void remove(WatchSet watches, String path, int modes) {
         int before = watches.modes.getOrDefault(path, (byte) 0);
         int after = before & ~modes;
@@ -167,7 +169,8 @@ public final class WatchTable {
         return (modes & WatchMode.RECURSIVE) != 0;
     }
 
-    /// Removes the watches of a connection that is closed, some at a time.
+    /// Removes all watches of a closed connection. Large sets are removed in several tasks of the
+    /// event loop.
     public void removeAll(WatchSet watches) {
         Iterator<Map.Entry<String, Byte>> each = watches.modes.entrySet().iterator();
         for (int i = 0; i < REMOVED_AT_ONCE && each.hasNext(); i++) {
@@ -180,10 +183,10 @@ public final class WatchTable {
         }
     }
 
-    /// Sends the events of one change.
+    /// Sends the watch events for one change of the tree.
     ///
-    /// @param before a state before the change
-    /// @param after a state with the change
+    /// @param before a state from before the change
+    /// @param after a state that includes the change
     void fire(TreeEvents events, ZnodeTree before, ZnodeTree after) {
         for (TreeEvent event : events.events()) {
             String path = event.path();
@@ -226,9 +229,10 @@ public final class WatchTable {
         receivers.forEach(watches -> watches.receiver.accept(event));
     }
 
-    /// How many connections were watching, for each event of this type that had one.
+    /// Returns statistics on how many connections an event of this type was fired for. Events that
+    /// nobody watched are not counted.
     ///
-    /// @param type a constant of [WatchNotification]
+    /// @param type an event type defined in [WatchNotification]
     public LongSummaryStatistics fired(int type) {
         return fired.computeIfAbsent(type, _ -> new LongSummaryStatistics());
     }

@@ -5,13 +5,13 @@ import io.netty.buffer.ByteBufInputStream;
 import java.io.IOException;
 import org.apache.jute.BinaryInputArchive;
 
-/// The first frame of a client.
+/// The first frame that a client sends, which creates or resumes a session.
 ///
-/// @param lastZxidSeen the latest state that it knows, from any member
-/// @param session 0 for a new one
-/// @param hasReadOnlyFlag whether the last field was sent and belongs into the response, too: clients
-///     before ZooKeeper 3.4 do not know it
-/// @param acceptsReadOnly whether the client also wants a server that serves only reads
+/// @param lastZxidSeen the newest zxid that the client has seen on any member
+/// @param session the id of the session to resume, or 0 for a new session
+/// @param hasReadOnlyFlag whether the client sent the read-only field, which the response must then
+///     contain too. Clients before ZooKeeper 3.4 do not know the field
+/// @param acceptsReadOnly whether the client accepts a server that serves only reads
 public record ConnectRequest(
         long lastZxidSeen,
         int timeoutMillis,

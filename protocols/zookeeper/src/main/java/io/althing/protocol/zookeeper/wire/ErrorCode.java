@@ -1,6 +1,7 @@
 package io.althing.protocol.zookeeper.wire;
 
-/// Errors that the state machine does not return.
+/// The ZooKeeper error codes that the protocol layer produces itself. The state machine's codes are
+/// in `ZooKeeperError`.
 public final class ErrorCode {
     public static final int OK = 0;
     public static final int MARSHALLING_ERROR = -5;

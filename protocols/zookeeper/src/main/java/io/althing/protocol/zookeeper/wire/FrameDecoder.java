@@ -7,15 +7,15 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Cuts what a client sends into frames. A connection may send four letters instead of its first
-/// frame: a command for operators, which is passed on as a `String`.
+/// Splits a client's input into length-prefixed frames. Instead of its first frame, a client may
+/// send a four-letter command for operators, which is passed on as a `String`.
 public final class FrameDecoder extends ByteToMessageDecoder {
     private static final int WORD_LENGTH = 4;
 
     private final int frameBytesMax;
     private boolean isFirst = true;
 
-    /// @param frameBytesMax without the length in front of it
+    /// @param frameBytesMax the maximum size of a frame, without its length prefix
     public FrameDecoder(int frameBytesMax) {
         this.frameBytesMax = frameBytesMax;
     }

@@ -1,6 +1,6 @@
 package io.althing.protocol.zookeeper.wire;
 
-/// The types of requests.
+/// The numbers that identify the request types in ZooKeeper's protocol.
 public final class OpCode {
     public static final int CREATE = 1;
     public static final int DELETE = 2;
@@ -32,7 +32,8 @@ public final class OpCode {
     public static final int WHO_AM_I = 107;
     public static final int CLOSE_SESSION = -11;
 
-    /// In a response to [#MULTI]: the operation failed. In a [Request]: its record cannot be read.
+    /// Marks a failed operation in the response to a [#MULTI]. As the type of a [Request], it means
+    /// that the request could not be decoded.
     public static final int ERROR = -1;
 
     private OpCode() {}

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Who may send each type of request. A type that is not listed needs a user.
+/// Defines the access that each request type requires. A type that is not listed requires a user.
 public final class OpCodeAccess {
     private static final Set<Integer> PUBLIC =
             Set.of(OpCode.PING, OpCode.AUTH, OpCode.SASL, OpCode.WHO_AM_I, OpCode.CLOSE_SESSION, OpCode.ERROR);
@@ -39,6 +39,8 @@ public final class OpCodeAccess {
 
     private OpCodeAccess() {}
 
+    /// Returns the access that a request type requires.
+    ///
     /// @param type a constant of [OpCode]
     public static RouteAccess of(int type) {
         if (FILTERED.contains(type)) {
@@ -47,7 +49,7 @@ public final class OpCodeAccess {
         return PUBLIC.contains(type) ? RouteAccess.PUBLIC : RouteAccess.USER;
     }
 
-    /// Returns the access of all types, by their numbers.
+    /// Returns the access of all listed request types. The keys have the form `opcode NUMBER`.
     public static Map<String, RouteAccess> all() {
         return Stream.of(PUBLIC, FILTERED, OF_USERS)
                 .flatMap(Set::stream)

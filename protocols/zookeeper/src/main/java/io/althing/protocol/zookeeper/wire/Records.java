@@ -35,7 +35,8 @@ public final class Records {
                 .toList();
     }
 
-    /// @param acl as a client sent it: anything may be missing
+    /// Converts an ACL that a client sent. A missing list becomes an empty list, and missing
+    /// strings become empty strings.
     public static List<AclEntry> entries(@Nullable List<ACL> acl) {
         if (acl == null) {
             return List.of();
@@ -48,12 +49,13 @@ public final class Records {
         return entries;
     }
 
-    /// A string that a client sent, which may be null.
+    /// Returns the string that a client sent, or an empty string if it sent null.
     public static String text(@Nullable String value) {
         return value == null ? "" : value;
     }
 
-    /// @param data null is not the same as empty
+    /// Wraps the data of a node. Null stays null, because ZooKeeper distinguishes null data from
+    /// empty data.
     public static @Nullable Bytes bytes(byte @Nullable [] data) {
         return data == null ? null : Bytes.wrap(data);
     }

@@ -33,21 +33,26 @@ import org.apache.zookeeper.proto.SetWatches2;
 import org.apache.zookeeper.proto.SyncRequest;
 import org.jspecify.annotations.Nullable;
 
-/// A request of a client.
+/// A decoded request of a client.
 ///
-/// @param xid repeated in the response
-/// @param operations one; for a transaction and for a read of several nodes, those within
-/// @param sizeBytes the size of its frame
+/// @param xid the client's number for the request, which the response repeats
+/// @param operations the operations of a `multi` or `multiRead`; other requests have a single
+///     operation
+/// @param sizeBytes the size of the request's frame
 public record Request(int xid, int type, List<Operation> operations, int sizeBytes, long arrivedNanos) {
+    /// One operation of a request.
+    ///
     /// @param type a constant of [OpCode]
-    /// @param body null for a type without a record, and for an unknown one
+    /// @param body the arguments, or null if the type has none or is unknown
     public record Operation(int type, @Nullable Record body) {}
 
-    /// @param frame without its length
+    /// Decodes a request. If its body is malformed, the result has the type [OpCode#ERROR].
+    ///
+    /// @param frame the frame without its length prefix
     /// @throws IOException if not even the header can be read
     public static Request read(ByteBuf frame) throws IOException {
         int sizeBytes = frame.readableBytes();
-        // No string can be longer than its frame, so a wrong length allocates no memory.
+        // Limit strings to the size of the frame, so that a wrong length cannot allocate much memory.
         var in = new BinaryInputArchive(new ByteBufInputStream(frame), sizeBytes, 0);
         var header = new RequestHeader();
         header.deserialize(in, "header");
@@ -107,7 +112,7 @@ public record Request(int xid, int type, List<Operation> operations, int sizeByt
         };
     }
 
-    /// The record of a request that has one operation.
+    /// Returns the body of a request that has a single operation.
     public @Nullable Record body() {
         return operations.getFirst().body();
     }

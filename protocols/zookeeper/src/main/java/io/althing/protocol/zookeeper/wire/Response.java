@@ -8,10 +8,11 @@ import org.apache.zookeeper.proto.ErrorResponse;
 import org.apache.zookeeper.proto.MultiHeader;
 import org.jspecify.annotations.Nullable;
 
-/// What a client receives besides the header.
+/// The result of a request: its error code and its body. The xid and zxid are added when it is
+/// encoded.
 ///
-/// @param error a number of ZooKeeper's; 0 for none
-/// @param body null for none
+/// @param error a ZooKeeper error code, or 0 for success
+/// @param body writes the body; null if the response has no body
 public record Response(int error, @Nullable Body body) {
     public static final Response EMPTY = new Response(ErrorCode.OK, null);
 
@@ -21,10 +22,10 @@ public record Response(int error, @Nullable Body body) {
         void write(OutputArchive out) throws IOException;
     }
 
-    /// The result of one operation within a transaction or a read of several nodes.
+    /// The result of one operation of a `multi` or `multiRead`.
     ///
-    /// @param type a constant of [OpCode]; [OpCode#ERROR] if it failed
-    /// @param record null for none
+    /// @param type a constant of [OpCode], which is [OpCode#ERROR] if the operation failed
+    /// @param record the result, or null if the operation returns nothing
     public record Part(int type, @Nullable Record record) {
         public static Part failed(int error) {
             return new Part(OpCode.ERROR, new ErrorResponse(error));

@@ -9,17 +9,18 @@ import org.apache.jute.BinaryOutputArchive;
 import org.apache.zookeeper.proto.ReplyHeader;
 import org.apache.zookeeper.proto.WatcherEvent;
 
-/// Makes frames for clients. For one thread.
+/// Encodes responses and watch events into frames. Not thread-safe.
 public final class ResponseEncoder {
     public static final int PASSWORD_BYTES = 16;
 
     private static final int NOTIFICATION_XID = -1;
     private static final int CONNECTED = 3;
 
-    /// A larger buffer is not kept.
+    /// A buffer that has grown beyond this size is replaced after use, to free its memory.
     private static final int KEPT_BYTES_MAX = 64 << 10;
 
-    /// Each archive has a buffer of its own, so all frames share one.
+    /// The buffer in which all frames are encoded. It is reused with its archive, because each new
+    /// archive would allocate a buffer of its own.
     private ByteBuf buffer = Unpooled.buffer(1 << 10);
 
     private BinaryOutputArchive out = new BinaryOutputArchive(new ByteBufOutputStream(buffer));
@@ -33,7 +34,9 @@ public final class ResponseEncoder {
         });
     }
 
-    /// @param type as in `Watcher.Event.EventType`
+    /// Encodes a watch event.
+    ///
+    /// @param type the number of a ZooKeeper `Watcher.Event.EventType`
     public byte[] notification(long zxid, int type, String path) {
         return frame(archive -> {
             new ReplyHeader(NOTIFICATION_XID, zxid, ErrorCode.OK).serialize(archive, "header");
@@ -41,9 +44,10 @@ public final class ResponseEncoder {
         });
     }
 
-    /// Responds to the first frame of a client.
+    /// Encodes the response to a client's first frame.
     ///
-    /// @param timeoutMillis 0 if there is no such session, or the password is wrong
+    /// @param timeoutMillis the session timeout, or 0 if the session does not exist or the password
+    ///     is wrong
     /// @param isReadOnly whether the connection serves only reads
     public byte[] connected(
             ConnectRequest request, int timeoutMillis, long session, byte[] password, boolean isReadOnly) {

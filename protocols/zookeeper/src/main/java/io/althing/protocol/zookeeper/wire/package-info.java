@@ -1,4 +1,5 @@
-/// ZooKeeper's frames and records. The records themselves are those that ZooKeeper publishes.
+/// Encodes and decodes the frames of ZooKeeper's protocol. The record classes inside the frames
+/// come from ZooKeeper's own library.
 @NullMarked
 package io.althing.protocol.zookeeper.wire;
 
