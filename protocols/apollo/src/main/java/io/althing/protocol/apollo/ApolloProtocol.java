@@ -21,7 +21,8 @@ import io.althing.protocol.apollo.openapi.OpenApi;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Serves Apollo's clients.
+/// The running Apollo protocol of one member. It assembles the HTTP routes for applications and for
+/// scripts.
 final class ApolloProtocol implements Protocol {
     private final int requestBytesMax;
     private final ApolloMetrics metrics = new ApolloMetrics();

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The name and the settings of the protocol.
+/// Declares the name, the settings and the port of the Apollo protocol, and starts the protocol.
 public final class ApolloProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 8080, "where Apollo's clients connect");

@@ -21,8 +21,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Responds to DNS queries on a thread of its own: anyone can send them, and a flood must not delay
-/// the clients of other protocols.
+/// The running DNS protocol of one member. It answers queries on a dedicated thread, because anyone
+/// can send queries and a flood must not delay the clients of other protocols.
 final class DnsProtocol implements Protocol {
     @Limit(of = "queries that wait at one member", beyond = "further queries fail")
     private static final int WAITING_QUERIES_MAX = 1024;
@@ -33,7 +33,8 @@ final class DnsProtocol implements Protocol {
     @Limit(of = "idle TCP connection", unit = Limit.Unit.SECONDS, beyond = "it is closed")
     private static final int IDLE_SECONDS_MAX = 30;
 
-    /// Less than the 5 s after which resolvers give up.
+    /// How long the first query waits for the member's own registration. Resolvers time out after 5
+    /// seconds.
     private static final int REGISTRATION_SECONDS_MAX = 3;
 
     private final ThreadPoolExecutor thread;
@@ -52,14 +53,15 @@ final class DnsProtocol implements Protocol {
                 () -> awaitMemberNode(context));
     }
 
-    /// All queries are of the user for anonymous clients.
+    /// Charges a query to the user for anonymous clients, because DNS has no login.
     private static ClientMeter admit(ProtocolContext context) {
         ClientMeter meter = context.userMeters().request();
         meter.admit(context.authentication("dns").anonymous());
         return meter;
     }
 
-    /// The member's node and the service `consul` are registered when the first client comes.
+    /// Waits briefly until this member's node and the service `consul` are in the registry. They
+    /// are only registered when the first client arrives.
     private static void awaitMemberNode(ProtocolContext context) {
         NodeRegistration.of(context)
                 .request()

@@ -18,7 +18,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 
-/// The name and the settings of the protocol.
+/// Declares the name, the settings and the ports of the DNS protocol, and starts the protocol.
 public final class DnsProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_UDP =
             ProtocolSetting.udp("listen-udp", 8600, "where DNS queries arrive over UDP");

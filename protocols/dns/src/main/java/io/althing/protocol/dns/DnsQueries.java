@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.xbill.DNS.Rcode;
 
-/// Passes queries to the thread that responds to them, and counts. Any thread.
+/// Passes queries to the DNS thread, applies the rate limits, and counts the responses.
+/// Thread-safe.
 final class DnsQueries implements MetricsSource {
     private static final int CODE_BITS = 0xf;
 
@@ -36,13 +37,13 @@ final class DnsQueries implements MetricsSource {
     private final LongAdder dropped = new LongAdder();
     private final LongAdder aboveLimit = new LongAdder();
 
-    /// Null after it has run.
+    /// The task to run before the first response, or null once it has run.
     private @Nullable Runnable beforeFirst;
 
-    /// @param thread runs one task at a time
-    /// @param blocking runs tasks that wait for a recursor
-    /// @param admission charges a query to its user, or throws if that is above a limit
-    /// @param beforeFirst runs on that thread before the first response
+    /// @param thread the DNS thread, which runs one task at a time
+    /// @param blocking runs the tasks that wait for a recursor
+    /// @param admission charges a query to its user, and throws if the user exceeds a limit
+    /// @param beforeFirst runs once on the DNS thread, before the first response
     DnsQueries(
             Executor thread,
             Executor blocking,
@@ -60,8 +61,11 @@ final class DnsQueries implements MetricsSource {
         this.sourceLimits = sourceLimits;
     }
 
-    /// @param respond not called if the query deserves no response
-    /// @return false if too many queries wait
+    /// Queues a query for the DNS thread.
+    ///
+    /// @param respond sends the response. It is not called if the query is dropped or needs no
+    ///     response
+    /// @return false if the query was dropped because the queue is full
     boolean receive(ByteBuf query, InetAddress source, boolean isUdp, Consumer<ByteBuf> respond) {
         byte[] bytes = ByteBufUtil.getBytes(query);
         Consumer<byte[]> send = response -> {
@@ -104,7 +108,7 @@ final class DnsQueries implements MetricsSource {
         try {
             meter = admission.get();
         } catch (RequestException _) {
-            // A resolver asks again, or at another member.
+            // Drop the query. The resolver retries, possibly at another member.
             aboveLimit.increment();
             return null;
         }

@@ -28,11 +28,12 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The registry in this member's own state, which may be behind that of the leader. For one thread.
+/// A [DnsDirectory] that reads this member's copy of the registry, which may lag behind the leader.
+/// Not thread-safe.
 final class RegistryDirectory implements DnsDirectory {
     private static final System.Logger LOG = System.getLogger(RegistryDirectory.class.getName());
 
-    /// Who may send queries.
+    /// The access that a client needs to send queries.
     static final RouteAccess ACCESS = RouteAccess.USER;
 
     private final ProtocolContext context;
@@ -40,7 +41,7 @@ final class RegistryDirectory implements DnsDirectory {
     private final ClientAuthentication authentication;
     private final RegistryLocation registry;
 
-    /// The other data centres that were asked for, by name.
+    /// The directories of the other data centres that have been queried so far, by name.
     private final Map<String, RegistryDirectory> others = new HashMap<>();
 
     private final RevisionCache<Map<InetAddress, List<String>>> nodeNames = new RevisionCache<>();
@@ -54,7 +55,8 @@ final class RegistryDirectory implements DnsDirectory {
         this.registry = registry;
     }
 
-    /// Reads on the thread of DNS, so that a flood of queries does not delay the reads of other protocols.
+    /// Reads the registry directly on the DNS thread, so that a flood of queries does not delay the
+    /// reads of other protocols.
     private <T> T read(Function<RegistryView, T> read) {
         return state.readNow(keys -> read.apply(registry.view(keys)));
     }
@@ -99,14 +101,15 @@ final class RegistryDirectory implements DnsDirectory {
         return isReadable(RegistryView.serviceName(service));
     }
 
-    /// The queries of other data centres are not copied.
+    /// Executes a prepared query. The directory of another data centre finds none, because prepared
+    /// queries are not copied between data centres.
     @Override
     public @Nullable QueryResult query(String name) {
         return read(_ -> Optional.ofNullable(query(context.member().store(), name)))
                 .orElse(null);
     }
 
-    /// A query reads several state machines.
+    /// Executes a prepared query against the whole store, because it reads several state machines.
     private @Nullable QueryResult query(StoreView store, String name) {
         PreparedQuery query = registry.isCopy() ? null : PreparedSearch.find(store, name);
         if (query == null || !isServiceReadable(query.target().service())) {

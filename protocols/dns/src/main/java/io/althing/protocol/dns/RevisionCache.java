@@ -3,9 +3,10 @@ package io.althing.protocol.dns;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A value that is computed from all nodes, for the few queries that need it.
-/// However often these change, computing it takes at most a tenth of the time of a thread. So it may
-/// be outdated by ten times what one computation takes. For one thread.
+/// Caches a value that is expensive to compute, and recomputes it when the revision has changed.
+/// After each computation it pauses for ten times as long as the computation took, and returns the
+/// old value meanwhile. So frequent changes cost at most a tenth of the thread's time. Not
+/// thread-safe.
 final class RevisionCache<T> {
     private static final int PAUSE_FACTOR = 10;
 
@@ -14,7 +15,9 @@ final class RevisionCache<T> {
     private long endNanos;
     private long tookNanos;
 
-    /// @param current the revision of the last change
+    /// Returns the cached value, or computes a new one.
+    ///
+    /// @param current the revision of the last change to the underlying data
     T get(long current, Supplier<T> compute) {
         T last = value;
         long begin = System.nanoTime();

@@ -8,8 +8,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.xbill.DNS.Header;
 
-/// Queries over TCP. A client may send several before it has the first response (RFC 7766).
-/// Its connection is closed if a message is shorter than a header, or too many queries wait.
+/// Receives DNS queries over TCP. A client may send several queries without waiting for responses
+/// (RFC 7766). The connection is closed if a message is shorter than a DNS header, or if the queue
+/// of queries is full.
 final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private final DnsQueries queries;
 
@@ -19,14 +20,15 @@ final class TcpHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
-        // The decoder goes on with the bytes that it has after a close.
+        // The decoder keeps delivering buffered messages after the connection is closed.
         if (!context.channel().isOpen()) {
             return;
         }
         InetAddress source = context.channel().remoteAddress() instanceof InetSocketAddress remote
                 ? remote.getAddress()
                 : InetAddress.getLoopbackAddress();
-        // A stream of zeros is an empty message for each two bytes, which would fill the queue of all clients.
+        // Reject short messages: in a stream of zeros, every two bytes form a message, which would fill the shared
+        // queue.
         if (query.readableBytes() < Header.LENGTH
                 || !queries.receive(
                         query, source, false, response -> Channels.logFailure(context.writeAndFlush(response)))) {

@@ -6,7 +6,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import java.net.InetSocketAddress;
 
-/// Queries over UDP, one in each datagram.
+/// Receives DNS queries over UDP. Each datagram holds one query.
 final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     private final DnsQueries queries;
 
@@ -17,7 +17,7 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, DatagramPacket datagram) {
         InetSocketAddress sender = datagram.sender();
-        // A forged port that no response can be sent to.
+        // Source port 0 is forged, and no response can be sent to it.
         if (sender.getPort() != 0) {
             queries.receive(
                     datagram.content(),
@@ -27,7 +27,8 @@ final class UdpHandler extends SimpleChannelInboundHandler<DatagramPacket> {
         }
     }
 
-    /// One client's trouble, such as a closed port, must not close the port for all.
+    /// Ignores errors. A problem with one client, such as its closed port, must not close the
+    /// socket that all clients share.
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {}
 }

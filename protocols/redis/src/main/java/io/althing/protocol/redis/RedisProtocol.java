@@ -14,7 +14,7 @@ import io.netty.channel.ChannelInitializer;
 import java.util.List;
 import java.util.Map;
 
-/// Serves Redis' clients.
+/// The running Redis protocol of one member. It sets up the handlers of client connections.
 record RedisProtocol(RedisEnvironment environment) implements Protocol {
     @Override
     public List<TcpEndpoint> tcpEndpoints() {

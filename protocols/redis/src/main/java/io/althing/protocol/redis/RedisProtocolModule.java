@@ -11,7 +11,7 @@ import io.althing.protocol.redis.connection.RedisEnvironment;
 import io.althing.protocol.redis.sentinel.RedisAddress;
 import java.util.List;
 
-/// The name and the settings of the protocol.
+/// Declares the name, the settings and the port of the Redis protocol, and starts the protocol.
 public final class RedisProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 6379, "where Redis' clients connect");

@@ -9,8 +9,11 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
-/// How Terraform describes a lock, in the bodies of `LOCK` and `UNLOCK` and of their refusals.
+/// Terraform's description of a lock. It is the JSON body of `LOCK` and `UNLOCK` requests, and of
+/// the responses that name the lock's holder.
 record LockInfo(String id, String operation, String who) {
+    /// Parses a request body. Missing fields become empty strings.
+    ///
     /// @throws IllegalArgumentException if the body is neither empty nor a JSON object
     static LockInfo parse(String body) {
         Map<String, String> fields = new HashMap<>();
@@ -34,8 +37,9 @@ record LockInfo(String id, String operation, String who) {
                 fields.getOrDefault("ID", ""), fields.getOrDefault("Operation", ""), fields.getOrDefault("Who", ""));
     }
 
-    /// Returns whether this is from `force-unlock`. Terraform sends no body then, and OpenTofu the id
-    /// alone, whereas a holder sends what it has sent with `LOCK`.
+    /// Returns whether the request comes from `force-unlock`. For that command, Terraform sends no
+    /// body and OpenTofu sends only the id. The holder of a lock repeats the full description that
+    /// it sent with `LOCK`.
     boolean isForced() {
         return id.isEmpty() || (operation.isEmpty() && who.isEmpty());
     }

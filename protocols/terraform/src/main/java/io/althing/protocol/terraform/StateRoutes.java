@@ -45,10 +45,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Serves `/terraform/state/NAME`. For proxies that refuse the methods `LOCK` and `UNLOCK`, the same
-/// lock is at `/terraform/lock/NAME` with `POST` and `DELETE`.
+/// Serves the state of a stack and its lock at `/terraform/state/NAME`. Some proxies reject the
+/// methods `LOCK` and `UNLOCK`, so the same lock is also available at `/terraform/lock/NAME` with
+/// `POST` and `DELETE`.
 ///
-/// A conflict never has a status of 500 or more, because the clients would repeat the request.
+/// A conflict never has a status of 500 or more, because clients would retry the request.
 final class StateRoutes implements Protocol {
     private static final String STATE = "/terraform/state";
     private static final String LOCK = "/terraform/lock";
@@ -135,7 +136,7 @@ final class StateRoutes implements Protocol {
         send(call, content, call.exchange.stream(head, false), 0, first);
     }
 
-    /// Loads the next chunk when the client has taken this one.
+    /// Sends one chunk of the state. The next chunk is loaded only after this chunk has been sent.
     private void send(Call call, Content content, HttpStream stream, int index, byte[] chunk) {
         CompletableFuture<Void> sent = stream.send(List.of(chunk));
         CompletableFuture<Void> next = index + 1 == content.chunks()
@@ -167,7 +168,8 @@ final class StateRoutes implements Protocol {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /// Responds with the lock that is held; without one, the failure stays.
+    /// Responds with a description of the current lock. If the stack is not locked, fails with the
+    /// original failure.
     private CompletableFuture<Void> nameHolder(Call call, int status, Throwable failure) {
         return store.holder(call.caller, call.name).thenAccept(found -> {
             var holder = found.orElseThrow(() -> RequestErrors.of(failure));
@@ -202,7 +204,7 @@ final class StateRoutes implements Protocol {
                     if (!RequestErrors.hasReason(failure, StackRefusal.APPLY_INTERRUPTED)) {
                         return CompletableFuture.failedFuture(failure);
                     }
-                    // The id is the only part of the response that all clients print.
+                    // Put the reason into the id, which is the only field that all clients print.
                     var interrupted = new LockInfo("none: " + text(failure), "apply", "");
                     call.exchange.respondJson(
                             LOCKED,
@@ -230,7 +232,8 @@ final class StateRoutes implements Protocol {
                 CONFLICT);
     }
 
-    /// Removes a lock or a stack. If it does not exist, the request may be a repeated one.
+    /// Removes a lock or a stack. It also succeeds if there is nothing to remove, because the
+    /// request may be a retry.
     private CompletableFuture<?> finish(Call call, StackChange change, int statusIfLocked) {
         return store.change(call.caller, call.name, change)
                 .thenRun(() -> call.exchange.respond(200, ""))
@@ -245,7 +248,8 @@ final class StateRoutes implements Protocol {
                 });
     }
 
-    /// Compares a body with its checksum at the first use, which is not on the event loop.
+    /// Supplies the request body, and verifies its MD5 checksum on first use. That use does not
+    /// happen on the event loop.
     private static final class CheckedBody implements Supplier<InputStream> {
         private final ByteBuf body;
         private @Nullable String md5;

@@ -9,7 +9,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/// The `http` backend of Terraform and OpenTofu, on the client port.
+/// Declares the settings of the `http` backend for Terraform and OpenTofu, and starts it. The
+/// backend is served on the client port.
 public final class TerraformModule implements ProtocolModule {
     static final String NAME = "terraform";
 

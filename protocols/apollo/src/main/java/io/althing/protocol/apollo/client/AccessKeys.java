@@ -34,12 +34,14 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// Access keys, with which applications sign their requests. The user of an application has its
-/// appId as name, in any case.
+/// Authenticates applications by the access keys with which they sign their requests. An
+/// application acts as the user whose name equals its appId, ignoring case.
 ///
-/// Members compute one key from the hash of the user's password, so it is another one as soon as the
-/// password is. Keys that Apollo has issued are the values of `apollo-access-key/ENVIRONMENT/APP/NAME` in
-/// the key-value store, in lower case up to the name.
+/// A user can have two kinds of keys:
+///
+/// - One key is derived from the hash of the user's password, so it changes with the password.
+/// - Keys that Apollo has issued can be stored in the key-value store, as the values of
+///   `apollo-access-key/ENVIRONMENT/APP/NAME`. Everything before `NAME` is in lower case.
 public final class AccessKeys {
     private static final String ALGORITHM = "HmacSHA256";
     private static final int KEY_BYTES = 16;
@@ -60,7 +62,7 @@ public final class AccessKeys {
         this.clock = clock;
     }
 
-    /// Returns the keys that were stored for an application, as this member knows them.
+    /// Returns the stored access keys of an application, read from this member's own state.
     public static List<String> stored(Member member, String environment, String application) {
         if (!NamespaceId.isName(environment) || !NamespaceId.isName(application)) {
             return List.of();
@@ -75,9 +77,9 @@ public final class AccessKeys {
                 .toList());
     }
 
-    /// The key of an application.
+    /// Returns the access key that is derived from a user's password hash.
     ///
-    /// @param user with a password
+    /// @param user a user who has a password
     public static String of(User user) {
         try {
             var mac = Mac.getInstance(ALGORITHM);
@@ -89,9 +91,9 @@ public final class AccessKeys {
         }
     }
 
-    /// Returns a route for programs, which needs a user.
+    /// Returns a `GET` route that authenticates the application before it calls the handler.
     ///
-    /// @param application reads the appId from a request
+    /// @param application extracts the appId from a request
     ApolloRoute route(
             String pattern,
             Function<ApolloRequest, String> application,
@@ -109,11 +111,12 @@ public final class AccessKeys {
                                 request.client().meter())));
     }
 
-    /// Returns the user on whose behalf an application reads: its own, or that of the connection's
-    /// certificate.
+    /// Returns the user on whose behalf an application reads. For a signed request, this is the
+    /// application's own user. For an unsigned request, it is the user of the client certificate,
+    /// or the user for anonymous clients.
     ///
-    /// @throws RequestException if authentication is on, and there is neither a valid
-    ///     signature nor a certificate
+    /// @throws RequestException if authentication is on and the request has no user or an invalid
+    ///     signature
     private Caller caller(ApolloRequest request, String application) {
         AuthState auth = member.store().auth();
         String certificateUser = request.client().certificateUser();
@@ -141,7 +144,8 @@ public final class AccessKeys {
                         .anyMatch(key -> isSigned(request, key, signature));
     }
 
-    /// Returns the user of an application; null if it has none. The same spelling is preferred.
+    /// Returns the user whose name equals the appId, or null if there is none. Case is ignored, but
+    /// an exact match is preferred.
     public static @Nullable User user(AuthState auth, String application) {
         User same = auth.user(application);
         return same != null

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Sends configurations to programs.
+/// The routes through which applications read their released configuration.
 public final class ConfigRoutes {
     private final ConfigAccess access;
     private final AccessKeys accessKeys;
@@ -61,14 +61,16 @@ public final class ConfigRoutes {
         });
     }
 
-    /// Returns namespace and client with the names as they are stored. A data centre is a cluster.
+    /// Returns the namespace and the client with their names spelled as they are stored. Apollo
+    /// treats the client's data centre as the name of a cluster.
     static ConfigAccess.Target target(ConfigReader reader, NamespaceId id, ConfigClient client) {
         var stored = Namespaces.stored(reader, id, client.zone());
         String zone = Namespaces.cluster(reader, stored, client.zone());
         return new ConfigAccess.Target(stored, new ConfigClient(client.id(), client.ip(), zone, client.labels()));
     }
 
-    /// The program that sends a request, as it describes itself.
+    /// Describes the client by the parameters `ip`, `dataCenter` and `label` of its request.
+    /// Without `ip`, the address of the connection is used.
     static ConfigClient client(ApolloRequest request) {
         String ip = request.parameter("ip");
         String address = ip.isEmpty() ? request.client().address() : ip;
@@ -80,7 +82,8 @@ public final class ConfigRoutes {
                 label.isEmpty() ? Collections.emptySortedSet() : new TreeSet<>(List.of(label)));
     }
 
-    /// The revision that a notification has told the client.
+    /// Returns the newest revision that the client has learned from a notification, or 0 if it
+    /// sends none.
     private static long knownRevision(ApolloRequest request) {
         ApolloNotificationMessages messages =
                 ApolloRequest.parse(request.parameter("messages"), ApolloNotificationMessages.class);

@@ -26,7 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Tells programs which of their namespaces have changed. They wait with a request for all of them.
+/// The long-poll route that notifies applications of changed namespaces. An application waits for
+/// all its namespaces with one request.
 public final class NotificationRoutes {
     @Limit(of = "namespaces in one long poll")
     private static final int NAMESPACES_MAX = 200;
@@ -40,7 +41,7 @@ public final class NotificationRoutes {
     private final Duration waitMax;
     private final WaitingCallMetrics waitingCallMetrics = new WaitingCallMetrics();
 
-    /// @param waitMax how long a request waits that has no result
+    /// @param waitMax how long a request waits if no namespace changes
     public NotificationRoutes(
             ProtocolContext context,
             ConfigAccess access,
@@ -83,8 +84,10 @@ public final class NotificationRoutes {
         return poll.response;
     }
 
-    /// @param name as the client writes it
-    /// @param known the revision that the client has been told; -1 for none
+    /// One namespace that a client waits for.
+    ///
+    /// @param name the namespace's name as the client spells it
+    /// @param known the revision of the client's last notification, or -1 if it has had none
     private record Interest(String name, NamespaceId id, ConfigClient client, long known) {
         Interest stored(ConfigReader reader) {
             var target = ConfigRoutes.target(reader, id, client);
@@ -99,11 +102,15 @@ public final class NotificationRoutes {
         }
     }
 
-    /// @param readable the namespaces that the client may read, with their names as they are stored
-    /// @param changes that the client does not know
+    /// The result of checking a client's namespaces.
+    ///
+    /// @param readable the namespaces that the client may read, with their names spelled as they
+    ///     are stored
+    /// @param changes notifications for the changes that the client does not know yet
     private record State(List<Interest> readable, List<ApolloConfigNotification> changes) {}
 
-    /// One request. Its response has all namespaces that have changed; none after the longest time.
+    /// One long-poll request. Its response lists all namespaces that have changed, or is "304 Not
+    /// Modified" after the timeout.
     private final class Poll implements StreamObserver<List<ApolloConfigNotification>> {
         private final CompletableFuture<ApolloResponse> response = new CompletableFuture<>();
         private final Caller caller;
@@ -134,7 +141,8 @@ public final class NotificationRoutes {
             }));
         }
 
-        /// A client still hears of its other namespaces if it may not read one of them.
+        /// Checks which namespaces have changed. Namespaces that the client may not read are
+        /// skipped. The request only fails if the client may read none of them.
         private State read(ConfigReader reader) {
             var readable = interests.stream()
                     .map(each -> each.stored(reader))
@@ -149,7 +157,8 @@ public final class NotificationRoutes {
             var changes = new ArrayList<ApolloConfigNotification>();
             for (Interest interest : readable) {
                 long revision = reader.revision(interest.id(), interest.client());
-                // A revision from the future is that of an earlier cluster, before a backup was restored.
+                // A known revision above the store's comes from before a backup was restored, so the client must
+                // reload.
                 if (revision > Math.max(0, interest.known()) || interest.known() > reader.storeRevision()) {
                     changes.add(interest.notification(revision));
                 }
@@ -157,7 +166,9 @@ public final class NotificationRoutes {
             return new State(readable, changes);
         }
 
-        /// @return ends the subscriptions
+        /// Subscribes to changes of the namespaces.
+        ///
+        /// @return an action that cancels the subscriptions
         private Runnable subscribe(List<Interest> readable) {
             List<Subscription> subscriptions = new ArrayList<>();
             for (Interest interest : readable) {
@@ -172,7 +183,9 @@ public final class NotificationRoutes {
             return () -> subscriptions.forEach(Subscription::close);
         }
 
-        /// Several namespaces may have changed together. Without a leader, the client hears of one.
+        /// Responds after one namespace has changed. The other namespaces are checked again,
+        /// because several may have changed together. If that read fails, for example without a
+        /// leader, only this namespace is reported.
         private void changed(Interest interest, long revision) {
             if (interests.size() == 1) {
                 call.onNext(List.of(interest.notification(revision)));

@@ -14,23 +14,25 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Tells programs where they find members: what Apollo calls its meta service.
+/// The routes that list the addresses of the members and report health. Apollo calls this its meta
+/// service.
 public final class ServiceRoutes {
-    /// Clients wait one second for the list.
+    /// How long to wait for the leader's report of live members. Clients time out after one second.
     private static final long HEALTH_MILLIS_MAX = 500;
 
     private final Member member;
     private final String scheme;
     private final List<Address> addresses;
 
-    /// Where clients reach a member.
+    /// The address at which clients reach a member.
     ///
-    /// @param member its name; empty for an address that is always listed
-    /// @param host with the port
+    /// @param member the member's name, or an empty string for an address that is always listed
+    /// @param host the host and port
     public record Address(String member, String host) {}
 
-    /// @param scheme `http` or `https`, as clients connect
-    /// @param addresses of all members; empty if they use the port that the client used
+    /// @param scheme `http` or `https`, whichever clients use to connect
+    /// @param addresses the addresses of all members; empty if all members listen on the port that
+    ///     the client used
     public ServiceRoutes(Member member, String scheme, List<Address> addresses) {
         this.member = member;
         this.scheme = scheme;
@@ -53,7 +55,8 @@ public final class ServiceRoutes {
         return ApolloResponse.json(isUp ? 200 : 503, Map.of("status", isUp ? "UP" : "DOWN"));
     }
 
-    /// Returns the members that are alive, as Apollo lists only those; all if the leader is slow.
+    /// Returns the live members, because Apollo lists only live servers. Returns all members if the
+    /// leader does not answer in time.
     private CompletableFuture<List<Member.MemberView>> alive() {
         var all = member.members();
         var alive = new CompletableFuture<List<Member.MemberView>>();
@@ -62,8 +65,9 @@ public final class ServiceRoutes {
         return alive.completeOnTimeout(all, HEALTH_MILLIS_MAX, TimeUnit.MILLISECONDS);
     }
 
-    /// The address that the client used comes first. A client that reaches this member by its own
-    /// name, and not through a load balancer, reaches the others in the same way.
+    /// Lists the addresses of the members, starting with the address that the client used. Without
+    /// configured addresses, the other members are added only if the client used a member's own
+    /// host name. A client behind a load balancer may be unable to reach them directly.
     private List<ServiceDTO> services(ApolloRequest request, List<Member.MemberView> alive) {
         String used = request.header("Host");
         URI address;

@@ -1,4 +1,5 @@
-/// What programs with Apollo's client call: configurations and notifications.
+/// The HTTP routes that Apollo's client library calls to find members, read configurations and wait
+/// for changes.
 @NullMarked
 package io.althing.protocol.apollo.client;
 

@@ -22,18 +22,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 
-/// Finds the route of each request, and turns its result into a response.
+/// Dispatches each HTTP request to its route, and converts the result or the error into an HTTP
+/// response.
 public final class ApolloApi {
     private static final System.Logger LOG = System.getLogger(ApolloApi.class.getName());
 
-    /// What a client receives instead of a result.
+    /// The JSON body of an error response.
     private record ErrorBody(int status, String message) {}
 
     private final ResponseBodies bodies;
     private final ApolloMetrics metrics;
     private final HttpRouter<ApolloRoute> router;
 
-    /// The first parts of the routes' paths. Any other first part is an environment.
+    /// The first path segments of all routes, such as `configs`. Any other first segment names an
+    /// environment.
     private final Set<String> apis;
 
     public ApolloApi(ResponseBudget budget, ApolloMetrics metrics, List<ApolloRoute> routes) {

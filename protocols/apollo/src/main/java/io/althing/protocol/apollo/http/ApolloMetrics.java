@@ -5,11 +5,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Counts responses. Any thread.
+/// Counts the responses to Apollo's clients by API and HTTP status. Thread-safe.
 public final class ApolloMetrics {
     private final Map<String, Map<Integer, LongAdder>> responses = new ConcurrentSkipListMap<>();
 
-    /// @param api the first part of the path, one of those that are served
+    /// Counts one response.
+    ///
+    /// @param api the first path segment of the matched route, or `unknown`
     void count(String api, int status) {
         responses
                 .computeIfAbsent(api, _ -> new ConcurrentSkipListMap<>())

@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A request without what depends on the connection.
+/// A parsed HTTP request to one of Apollo's APIs.
 ///
-/// @param target path and query as they were sent, which signatures cover
-/// @param environment the first part of the path if it belongs to no call, such as `prod` in
-///     `/prod/configs/…`; else empty
-/// @param parts what the placeholders of the route stand for, decoded
+/// @param target the path and query exactly as sent, which is the text that signatures cover
+/// @param environment the environment in front of the route's path, such as `prod` in
+///     `/prod/configs/…`; empty if there is none
+/// @param parts the decoded values of the route's `{}` placeholders
 public record ApolloRequest(
         String target,
         String environment,
@@ -34,12 +34,13 @@ public record ApolloRequest(
         HttpHeaders headers,
         Bytes body,
         ClientConnection client) {
-    /// What the `{}` at this position of the route stands for.
+    /// Returns the value of the route's `{}` placeholder with this index, counted from 0.
     public String part(int position) {
         return parts.get(position);
     }
 
-    /// The value of a parameter; empty for none.
+    /// Returns the first value of a query parameter, or an empty string if the parameter is
+    /// missing.
     public String parameter(String name) {
         return parameters.getOrDefault(name, List.of("")).getFirst();
     }
@@ -48,9 +49,9 @@ public record ApolloRequest(
         return headers.get(name, "");
     }
 
-    /// The body as an object.
+    /// Parses the body as JSON.
     ///
-    /// @throws RequestException if it is none
+    /// @throws RequestException if the body is empty, or is not UTF-8 or valid JSON for this type
     public <T> T body(Class<T> type) {
         T value;
         try {
@@ -69,8 +70,9 @@ public record ApolloRequest(
         return value;
     }
 
-    /// @return null for an empty text
-    /// @throws RequestException if it is no JSON of this type
+    /// Parses JSON into the given type. Returns null for an empty text.
+    ///
+    /// @throws RequestException if the text is not valid JSON for this type
     @SuppressWarnings("TypeParameterUnusedInFormals") // The caller chooses the type.
     public static <T> @Nullable T parse(String json, Type type) {
         new Expansion().countJson(json);
@@ -78,14 +80,15 @@ public record ApolloRequest(
             requireNoNullInLists(JsonParser.parseString(json));
             return ApolloResponse.GSON.fromJson(json, type);
         } catch (JsonParseException e) {
-            // The library adds the name of an exception, and a line with a link to its own documents.
+            // Keep only the reason. Gson adds the name of an exception and a line with a link to its documentation.
             Throwable reason = e.getCause() == null ? e : e.getCause();
             throw invalid("not the expected JSON: "
                     + String.valueOf(reason.getMessage()).lines().findFirst().orElse(""));
         }
     }
 
-    /// No route expects one. The parser has limited the depth.
+    /// Rejects JSON that has null in any list, which no route expects. The recursion is safe,
+    /// because the parser limits the nesting depth.
     private static void requireNoNullInLists(JsonElement json) {
         if (json instanceof JsonObject object) {
             object.asMap().values().forEach(ApolloRequest::requireNoNullInLists);
@@ -97,7 +100,7 @@ public record ApolloRequest(
         }
     }
 
-    /// The error for a request that is not valid.
+    /// Returns the exception for an invalid request, with this message.
     public static RequestException invalid(String text) {
         return new RequestException(ErrorKind.INVALID_ARGUMENT, text);
     }

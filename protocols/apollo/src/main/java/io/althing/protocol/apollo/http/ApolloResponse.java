@@ -4,16 +4,16 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import io.althing.store.data.Bytes;
 
-/// An encoded response.
+/// An HTTP response whose body is already encoded.
 ///
-/// @param contentType empty without a body
+/// @param contentType the content type, or an empty string if there is no body
 public record ApolloResponse(int status, String contentType, Bytes body) {
     static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
-    /// A success without a result.
+    /// A successful response without a body.
     public static final ApolloResponse OK = new ApolloResponse(200, "", Bytes.EMPTY);
 
-    /// The client has the current state.
+    /// The response that tells a client that its state is up to date.
     public static final ApolloResponse NOT_MODIFIED = new ApolloResponse(304, "", Bytes.EMPTY);
 
     public static ApolloResponse json(Object value) {
@@ -24,7 +24,9 @@ public record ApolloResponse(int status, String contentType, Bytes body) {
         return new ApolloResponse(status, "application/json;charset=UTF-8", Bytes.utf8(GSON.toJson(value)));
     }
 
-    /// @param type without the character set, such as `text/plain`
+    /// Returns a successful response with a text in UTF-8.
+    ///
+    /// @param type the content type without a character set, such as `text/plain`
     public static ApolloResponse text(String type, String text) {
         return new ApolloResponse(200, type + ";charset=UTF-8", Bytes.utf8(text));
     }

@@ -6,12 +6,12 @@ import io.althing.platform.permission.RouteAccess;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// A call of the API.
+/// One HTTP route of Apollo's APIs.
 ///
-/// @param handler runs on the event loop of all clients and must not block. Its result is cancelled
-///     if the client disconnects. It fails with an [RequestException], which the
-///     client receives as an HTTP status and a text, or an [IllegalArgumentException] for a request
-///     that is not valid
+/// @param handler handles a request. It runs on the event loop that all clients share, and must not
+///     block. Its future is cancelled if the client disconnects. It may fail with a
+///     [RequestException], which the client receives as an HTTP status and a message, or with an
+///     [IllegalArgumentException] for an invalid request
 public record ApolloRoute(
         String method,
         String pattern,

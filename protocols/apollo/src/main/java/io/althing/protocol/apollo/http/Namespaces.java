@@ -15,22 +15,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Translates between Apollo's names and contents of namespaces and those of the cluster.
+/// Translates the names and contents of namespaces between Apollo's model and the cluster's
+/// configuration files.
 ///
-/// @param organisation of all namespaces that Apollo's clients use
-/// @param environment of requests that name none
+/// @param organisation the organisation that holds all namespaces of Apollo's clients
+/// @param environment the environment for requests that name none
 public record Namespaces(String organisation, String environment) {
-    /// The only item of a file that has no items.
+    /// The key under which Apollo presents the whole text of a file that is not in properties
+    /// format.
     private static final String CONTENT = "content";
 
-    /// The label of an empty file whose item exists. Other empty files have no item.
+    /// The label that marks an empty file as having an empty `content` item. Other empty files have
+    /// no item.
     private static final String EMPTY_CONTENT = "apollo-empty-content";
 
     private static final String PROPERTIES = "." + ConfigFileFormat.Properties.getValue();
 
-    /// @param environment in any case, as Apollo's scripts write `DEV` for the environment of
-    ///     `http://host:8080/dev`; empty for none
-    /// @param name with or without `.properties`
+    /// Returns the id of the namespace that a request names.
+    ///
+    /// @param environment the environment, or an empty string for the default. Case is ignored,
+    ///     because Apollo's scripts write `DEV` for the environment of `http://host:8080/dev`
+    /// @param name the namespace's name, with or without `.properties`
     /// @throws IllegalArgumentException if one of the names is not valid
     public NamespaceId id(String environment, String application, String cluster, String name) {
         boolean isProperties = name.toLowerCase(Locale.ROOT).endsWith(PROPERTIES);
@@ -42,10 +47,11 @@ public record Namespaces(String organisation, String environment) {
                 isProperties ? name.substring(0, name.length() - PROPERTIES.length()) : name);
     }
 
-    /// Returns the names as they are stored: Apollo does not distinguish upper from lower case. A
-    /// name that is not stored yet stays as it is.
+    /// Returns the id with its names spelled as they are stored, because Apollo ignores case. A
+    /// name that is not stored yet is left unchanged.
     ///
-    /// @param zone whose cluster the client reads if its own has no file; empty for none
+    /// @param zone the cluster to fall back to if the client's own cluster has no such file; empty
+    ///     if there is none
     public static NamespaceId stored(ConfigReader reader, NamespaceId id, String zone) {
         var spelling = reader.spelling();
         String application = application(reader, id.organisation(), id.application());
@@ -62,13 +68,13 @@ public record Namespaces(String organisation, String environment) {
         return named.inCluster(cluster(reader, named, id.cluster()));
     }
 
-    /// Returns the name of an application as it is stored.
+    /// Returns the name of an application, spelled as it is stored.
     public static String application(ConfigReader reader, String organisation, String name) {
         return reader.spelling().of(List.of(organisation), name).orElse(name);
     }
 
-    /// Returns the name of a cluster as the application of a namespace has it, else as the owner of
-    /// the public namespace has it.
+    /// Returns the stored spelling of a cluster name. It looks first in the namespace's
+    /// application, and then in the application that owns the public namespace.
     public static String cluster(ConfigReader reader, NamespaceId id, String name) {
         if (name.equalsIgnoreCase(NamespaceId.DEFAULT)) {
             return NamespaceId.DEFAULT;
@@ -80,12 +86,14 @@ public record Namespaces(String organisation, String environment) {
                 .orElse(name);
     }
 
-    /// The environment as the cluster names it.
+    /// Returns the requested environment in lower case, or the default environment if the request
+    /// names none.
     public String environmentOf(String requested) {
         return (requested.isEmpty() ? environment : requested).toLowerCase(Locale.ROOT);
     }
 
-    /// The format that the name of a namespace stands for, such as `settings.yml`.
+    /// Returns the file format that a namespace's extension implies, such as YAML for
+    /// `settings.yml`. The default is properties.
     public static FileFormat format(String name) {
         return switch (name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT)) {
             case "yml", "yaml" -> FileFormat.YAML;
@@ -96,7 +104,8 @@ public record Namespaces(String organisation, String environment) {
         };
     }
 
-    /// The items of what a client gets.
+    /// Returns the items that a client receives, merged from all releases that contribute to its
+    /// configuration.
     public static SortedMap<String, String> items(EffectiveConfig config) {
         var items = new TreeMap<String, String>();
         for (Release source : config.sources().reversed()) {
@@ -113,9 +122,10 @@ public record Namespaces(String organisation, String environment) {
         return new TreeMap<>(hasItem ? Map.of(CONTENT, file.text()) : Map.of());
     }
 
-    /// The same file with other items.
+    /// Returns a copy of the file whose items are replaced by the given items.
     ///
-    /// @throws IllegalArgumentException if a file without items gets one
+    /// @throws IllegalArgumentException if the file is not in properties format and an item has a
+    ///     key other than `content`
     public static NamespaceFile withItems(NamespaceFile file, SortedMap<String, String> items) {
         if (file.format() == FileFormat.PROPERTIES) {
             return file.withText(PropertiesText.withItems(file.text(), items));

@@ -1,4 +1,4 @@
-/// The frame of Apollo's HTTP APIs: requests, responses, errors and routes.
+/// The parts that all of Apollo's HTTP APIs share: requests, responses, errors and routing.
 @NullMarked
 package io.althing.protocol.apollo.http;
 

@@ -22,8 +22,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Lists applications, their clusters and access keys. Applications and clusters exist as soon as
-/// they have a namespace, so a new one gets an empty draft of `application`, as in Apollo.
+/// The routes for applications, their clusters and their access keys. An application or a cluster
+/// exists as soon as it has a namespace. So creating one saves an empty draft of the namespace
+/// `application`, which Apollo also creates.
 final class AppRoutes {
     private record App(@Nullable String appId, @Nullable String name) {}
 
@@ -31,13 +32,15 @@ final class AppRoutes {
 
     private record Cluster(String appId, String name) {}
 
-    /// @param mode 0 for a key that is required
+    /// An access key in a response.
+    ///
+    /// @param mode Apollo's mode of the key; 0 means that signatures are enforced
     private record AccessKey(long id, String appId, String secret, int mode, boolean enabled) {}
 
-    /// A cluster as scripts create it.
+    /// The body of a request that creates a cluster.
     private record Body(@Nullable String name) {}
 
-    /// An application as scripts create it.
+    /// The body of a request that creates an application.
     private record NewApp(@Nullable App app) {}
 
     private final OpenApi api;
@@ -76,7 +79,7 @@ final class AppRoutes {
         return create(caller, request.part(0), request.part(1), name).thenApply(AppRoutes::json);
     }
 
-    /// Does nothing if the cluster has the namespace `application`.
+    /// Creates the namespace `application` in a cluster, unless it already exists.
     private CompletableFuture<NamespaceId> create(
             Caller caller, String environment, String application, String cluster) {
         var given = api.namespaces().id(environment, application, cluster, ConfigConsts.NAMESPACE_APPLICATION);
@@ -101,9 +104,9 @@ final class AppRoutes {
                                 "the application has no cluster " + request.part(2) + " in " + environment)));
     }
 
-    /// Returns the namespaces that the caller may read.
+    /// Returns the namespaces that the caller may read, without those of branches.
     ///
-    /// @param application null for all
+    /// @param application the application to list, or null for all applications
     private CompletableFuture<List<NamespaceId>> namespaces(Caller caller, @Nullable String application) {
         String organisation = api.namespaces().organisation();
         return api.access().list(caller, reader -> {
@@ -140,8 +143,8 @@ final class AppRoutes {
         });
     }
 
-    /// Only the application's own user and root see the key. There is none while authentication is
-    /// off.
+    /// Lists the access keys of an application. Only the application's own user and root may see
+    /// them. The list is empty while authentication is off.
     private CompletableFuture<ApolloResponse> accessKeys(ApolloRequest request, Caller caller) {
         String application = request.part(0);
         var auth = api.member().store().auth();

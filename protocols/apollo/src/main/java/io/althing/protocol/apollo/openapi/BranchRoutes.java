@@ -28,23 +28,25 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Releases a namespace to some clients first: Apollo's gray releases, which are a canary.
+/// The routes for Apollo's gray releases, which release a namespace to some clients first. Apollo
+/// calls the changed version a branch. A released branch is stored as a canary.
 ///
-/// The items of a branch that are not released yet are a draft in a cluster of its own, in which
-/// scripts edit them. The draft also has the rule.
+/// Scripts edit the items of a branch in a draft, which is stored in a separate cluster named
+/// `CLUSTER~canary`. The draft's labels hold the rule that selects the clients.
 final class BranchRoutes {
     private static final String CANARY = "canary";
 
-    /// Apollo has no clusters with `~`, so a branch never takes the place of one.
+    /// The suffix of the cluster that holds a branch. Apollo allows no `~` in cluster names, so a
+    /// branch cannot collide with a real cluster.
     private static final String SUFFIX = "~" + CANARY;
 
-    /// For all clients, among the IP addresses or the labels.
+    /// The wildcard that selects all clients, in a list of IP addresses or of labels.
     private static final String ALL = "*";
 
     private static final String IPS = "apollo-ips";
     private static final String LABELS = "apollo-labels";
 
-    /// Which clients get the branch.
+    /// A rule that selects the clients which receive the branch.
     private record RuleItem(
             @Nullable String clientAppId,
             @Nullable Set<String> clientIpList,
@@ -57,14 +59,17 @@ final class BranchRoutes {
             String branchName,
             @Nullable List<RuleItem> ruleItems) {}
 
-    /// The items that clients of the branch do not get.
+    /// The body of a request that releases a branch without certain keys.
     private record Deletion(@Nullable Set<String> grayDelKeys) {}
 
-    /// @param release the revision of what all clients get; 0 for none
-    /// @param released what all clients get
+    /// The current state of a namespace and its branch.
+    ///
+    /// @param release the revision of the main release, or 0 if there is none
+    /// @param released the file of the main release
     /// @param branch the items of the branch
-    /// @param canary null if no client gets the branch
-    /// @param canaryFile what its clients got when the branch was released
+    /// @param canary the running canary, or null if the branch is not released
+    /// @param canaryFile the file that the canary's clients receive, or null if the branch is not
+    ///     released
     /// @param isPublic whether other applications inherit the namespace
     private record State(
             long release,
@@ -90,14 +95,15 @@ final class BranchRoutes {
             return canary != null;
         }
 
-        /// A canary that `ctl` has started has its rule, too.
+        /// Returns the rule that selects the branch's clients. The rule of a running canary takes
+        /// precedence over the draft's, so a canary started by `ctl` shows its rule too.
         CanaryRule rule() {
             return canary != null
                     ? canary.rule()
                     : new CanaryRule(label(IPS), label(LABELS), Collections.emptySortedSet(), 0);
         }
 
-        /// What all clients get, with the items of the branch.
+        /// Returns the main release with the branch's items added, and with the given keys removed.
         NamespaceFile merged(Set<String> withoutKeys) {
             var items = new TreeMap<>(Namespaces.items(released));
             items.putAll(Namespaces.items(branch.file()));
@@ -161,7 +167,8 @@ final class BranchRoutes {
                 .query(call.caller(), ConfigPermission.DRAFT, call.id(), reader -> State.of(reader, call.id()));
     }
 
-    /// Responds without a body if there is no branch, as Apollo does.
+    /// Responds with the namespace's branch. If there is none, the response has no body, as in
+    /// Apollo.
     private CompletableFuture<ApolloResponse> find(Call call) {
         return read(call)
                 .thenApply(state -> state.branch().exists() || state.isReleased()
@@ -251,12 +258,12 @@ final class BranchRoutes {
                 .thenCompose(revision -> ReleaseRoutes.released(api, call, revision));
     }
 
-    /// Releases the items of the branch for all clients: as in Apollo, also those that no client has
-    /// got yet.
+    /// Releases the items of the branch to all clients. As in Apollo, this includes items that were
+    /// never part of a gray release.
     private CompletableFuture<ApolloResponse> merge(Call call, State state) {
         var operations = new ArrayList<ConfigOperation>();
         var merged = state.merged(Set.of());
-        // A promotion needs no further approval.
+        // If the content equals the running canary, promote the canary, which needs no further approval.
         boolean isPromoted = !state.branch().exists() || merged.equals(state.canaryFile());
         if (state.isReleased()) {
             operations.add(new ConfigOperation.EndCanary(call.id(), CANARY, isPromoted));

@@ -17,18 +17,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/// Edits namespaces between releases. Scripts change one item after the other, at the same time as
-/// others, so an edit is repeated until it meets no other one.
+/// Edits and releases the drafts of namespaces. Scripts change one item at a time, and may do so
+/// concurrently. So each edit reads the draft, writes it conditionally, and is retried after a
+/// conflict.
 final class DraftEditor {
     private static final int ATTEMPTS_MAX = 20;
 
-    /// A namespace as its editors see it.
+    /// The state of a namespace as an editor sees it.
     ///
-    /// @param file of the draft, else of the release; empty if there is neither
-    /// @param release the current one; 0 for none
-    /// @param draft its revision; 0 for none
-    /// @param isOutdated whether there was a release since the draft began. The file has the changes
-    ///     of both then
+    /// @param file the draft if there is one, or else the released file, or else an empty file
+    /// @param release the revision of the current release, or 0 if there is none
+    /// @param draft the revision of the draft, or 0 if there is none
+    /// @param isOutdated whether there was a release after the draft was begun. The draft is then
+    ///     rebased onto that release
     record Edited(NamespaceFile file, long release, long draft, boolean isOutdated) {
         boolean exists() {
             return release != 0 || draft != 0;
@@ -46,7 +47,7 @@ final class DraftEditor {
             return new Edited(file, release, draft.revision(), isOutdated);
         }
 
-        /// What all clients get; empty if there is no release.
+        /// Returns the file of the current main release, or an empty file if there is no release.
         static NamespaceFile released(ConfigReader reader, NamespaceId id) {
             return file(reader, id, reader.current(id).release());
         }
@@ -56,7 +57,8 @@ final class DraftEditor {
             return found == null ? new NamespaceFile(Namespaces.format(id.name()), "") : found.file();
         }
 
-        /// Where both have changed an item, the draft counts.
+        /// Applies the draft's changes to a newer release. If both changed the same item, the draft
+        /// wins. A changed draft that is not in properties format wins as a whole.
         private static NamespaceFile rebase(NamespaceFile base, NamespaceFile draft, NamespaceFile released) {
             if (draft.equals(base)) {
                 return released;
@@ -77,9 +79,10 @@ final class DraftEditor {
         return access.query(caller, ConfigPermission.DRAFT, id, reader -> Edited.of(reader, id));
     }
 
-    /// Changes the file of the draft.
+    /// Applies a change to the draft, and saves it.
     ///
-    /// @param change may throw a [RequestException]
+    /// @param change computes the new file. It may be called several times, and may throw a
+    ///     [RequestException]
     CompletableFuture<Long> edit(Caller caller, NamespaceId id, UnaryOperator<NamespaceFile> change) {
         return repeat(
                 () -> read(caller, id).thenCompose(edited -> save(caller, id, edited, change.apply(edited.file()))),
@@ -100,12 +103,12 @@ final class DraftEditor {
         return access.write(caller, "", new ConfigOperation.SaveDraft(id, file, edited.release(), edited.draft()));
     }
 
-    /// Releases the draft; without one, what is released already.
+    /// Releases the draft. If there is no draft, releases the current content again.
     CompletableFuture<Long> release(Caller caller, NamespaceId id, String reason) {
         return repeat(
                 () -> read(caller, id).thenCompose(edited -> {
                     if (edited.isOutdated()) {
-                        // Only a draft that is stored can be checked and released.
+                        // Save the rebased draft first, because only a stored draft can be checked and released.
                         return save(caller, id, edited, edited.file()).thenCompose(_ -> release(caller, id, reason));
                     }
                     return access.write(
@@ -125,7 +128,7 @@ final class DraftEditor {
                         : CompletableFuture.failedFuture(error));
     }
 
-    /// Whether there was another edit or release between the read and the write.
+    /// Returns whether the write failed because another edit or release happened after the read.
     private static boolean hasMetAnother(Throwable error) {
         return RequestErrors.hasReason(error, ConfigRefusal.CHANGED)
                 || RequestErrors.hasReason(error, ConfigRefusal.OUTDATED_DRAFT);

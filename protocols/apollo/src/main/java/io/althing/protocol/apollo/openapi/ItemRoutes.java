@@ -17,21 +17,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Edits single items of a namespace. Clients get them with the next release.
+/// The routes that read and edit single items in the draft of a namespace. Clients receive the
+/// changes with the next release.
 final class ItemRoutes {
     private static final String ITEM = "/items/{}";
 
-    /// Keys with characters that a path cannot have come in Base64.
+    /// The path for Base64-encoded keys, which is used for keys with characters that a path cannot
+    /// contain.
     private static final String ENCODED_ITEM = "/encodedItems/{}";
 
     private static final int PAGE_SIZE = 50;
 
-    /// An item as scripts write it.
+    /// The body of a request that creates or updates an item.
     private record Body(@Nullable String key, @Nullable String value) {}
 
     private record Page(int page, int size, long total, List<Item> content) {}
 
-    /// @param type 0 for text
+    /// An item in a response.
+    ///
+    /// @param type Apollo's type of the value; 0 means text
     record Item(String key, String value, int type) {
         static List<Item> all(NamespaceFile file) {
             return Namespaces.items(file).entrySet().stream()
@@ -121,8 +125,11 @@ final class ItemRoutes {
         });
     }
 
-    /// @param key of the path; empty for none
-    /// @throws RequestException if the body has another one, or no value
+    /// Reads the item from the request's body.
+    ///
+    /// @param key the key in the path, or an empty string if the path has none
+    /// @throws RequestException if the key or the value is missing, or the body has a different key
+    ///     than the path
     private static Item item(Call call, String key) {
         var body = call.request().body(Body.class);
         String name = body.key() == null ? key : body.key();

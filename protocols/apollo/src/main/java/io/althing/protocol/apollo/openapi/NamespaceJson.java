@@ -7,7 +7,7 @@ import io.althing.feature.config.state.model.NamespaceId;
 import io.althing.feature.config.state.model.NamespaceSettings;
 import java.util.List;
 
-/// A namespace as scripts receive it, with the items of its draft.
+/// The JSON form of a namespace in the open API, with the items of its draft.
 record NamespaceJson(
         String appId,
         String clusterName,

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Lists and creates namespaces.
 final class NamespaceRoutes {
-    /// A namespace as scripts create it.
+    /// The body of a request that creates a namespace.
     private record Body(
             @Nullable String name,
             @Nullable String format,
@@ -33,7 +33,8 @@ final class NamespaceRoutes {
 
     private record Created(String appId, String name, String format, boolean isPublic, String comment) {}
 
-    /// Nothing is locked: of two edits, none is lost.
+    /// The response to a query for a namespace's edit lock. It always reports "not locked", because
+    /// concurrent edits are not lost here and need no lock.
     private record Lock(String namespaceName, boolean isLocked) {}
 
     private final OpenApi api;
@@ -83,7 +84,8 @@ final class NamespaceRoutes {
         });
     }
 
-    /// The path names no environment: it is that of the URL before it, as for clients.
+    /// Creates a namespace. This route has no placeholder for the environment, so the environment
+    /// comes from the prefix of the URL, as for clients.
     private CompletableFuture<ApolloResponse> create(ApolloRequest request, Caller caller) {
         var body = request.body(Body.class);
         String format = body.format() == null ? ConfigFileFormat.Properties.getValue() : body.format();
@@ -106,7 +108,9 @@ final class NamespaceRoutes {
         return api.stored(caller, id).thenCompose(stored -> create(caller, stored, format, body.isPublic(), comment));
     }
 
-    /// A namespace that has items and no settings gets them: scripts need not create it first.
+    /// Creates the namespace with its settings. If the namespace already has items but no settings,
+    /// only the settings are added. That can happen because scripts may add items without creating
+    /// the namespace first.
     private CompletableFuture<ApolloResponse> create(
             Caller caller, NamespaceId id, String format, boolean isPublic, String comment) {
         return api.access()

@@ -16,16 +16,17 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// What all calls of the open API share. Who acts is the user of the token: what a request says
-/// about its operator does not count.
+/// Holds what all routes of the open API need, and creates these routes. A request acts as the user
+/// of its token. The operator that a request names is ignored.
 public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces, TokenCallers callers) {
     private static final String PATH = "/openapi/v1";
     private static final String NAMESPACE = "/envs/{}/apps/{}/clusters/{}/namespaces/{}";
     private static final int NAMESPACE_PARTS = 4;
 
-    /// A call about a namespace.
+    /// An authenticated request that concerns one namespace.
     record Call(ApolloRequest request, Caller caller, NamespaceId id) {
-        /// What a placeholder behind the namespace stands for.
+        /// Returns the value of a placeholder that follows the namespace in the path, counted from
+        /// 0.
         String part(int position) {
             return request.part(NAMESPACE_PARTS + position);
         }
@@ -43,7 +44,9 @@ public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces,
                 .toList();
     }
 
-    /// @param path behind the version
+    /// Returns a route that authenticates the request's token before it calls the handler.
+    ///
+    /// @param path the path after `/openapi/v1`
     ApolloRoute route(
             String method, String path, BiFunction<ApolloRequest, Caller, CompletableFuture<ApolloResponse>> handler) {
         return new ApolloRoute(
@@ -54,7 +57,9 @@ public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces,
                         .thenCompose(caller -> handler.apply(request, caller)));
     }
 
-    /// @param path behind the namespace
+    /// Returns a route that concerns one namespace.
+    ///
+    /// @param path the path after the namespace's name
     ApolloRoute ofNamespace(String method, String path, Function<Call, CompletableFuture<ApolloResponse>> handler) {
         return route(method, NAMESPACE + path, (request, caller) -> {
             var id = namespaces.id(request.part(0), request.part(1), request.part(2), request.part(3));
@@ -62,7 +67,7 @@ public record OpenApi(Member member, ConfigAccess access, Namespaces namespaces,
         });
     }
 
-    /// Returns the names as they are stored, whatever the case in which a script writes them.
+    /// Returns the id with its names spelled as they are stored, whatever case the script used.
     CompletableFuture<NamespaceId> stored(Caller caller, NamespaceId id) {
         return access.list(caller, reader -> Namespaces.stored(reader, id, ""));
     }

@@ -9,10 +9,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A release as scripts receive it.
+/// The JSON form of a release in the open API.
 ///
-/// @param id its revision
-/// @param name its title
+/// @param id the revision of the release
+/// @param name the title of the release
 record ReleaseJson(
         long id,
         String appId,
@@ -28,7 +28,7 @@ record ReleaseJson(
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSZ").withZone(ZoneOffset.UTC);
 
-    /// What a script says about its release.
+    /// The body of a request that creates a release.
     private record Body(
             @Nullable String releaseTitle, @Nullable String releaseComment) {}
 
@@ -52,7 +52,8 @@ record ReleaseJson(
                 time);
     }
 
-    /// The reason for a release: its title, and its comment on the next lines.
+    /// Returns the reason to store with a release: the title from the request, followed by its
+    /// comment on the next lines.
     static String reason(ApolloRequest request) {
         var body = request.body(Body.class);
         String title = body.releaseTitle();

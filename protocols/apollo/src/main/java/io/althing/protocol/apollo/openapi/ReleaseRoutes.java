@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/// Releases namespaces, and takes releases back.
+/// The routes that release a namespace, return its latest release, and roll a release back.
 final class ReleaseRoutes {
     private static final int HISTORY_STEP = 20;
 
@@ -44,7 +44,7 @@ final class ReleaseRoutes {
                 .thenCompose(revision -> released(api, call, revision));
     }
 
-    /// Responds with a release that the call has made.
+    /// Responds with the release that this request has just created.
     static CompletableFuture<ApolloResponse> released(OpenApi api, Call call, long revision) {
         return api.access().query(call.caller(), ConfigPermission.RELEASES, call.id(), reader -> {
             var release = Objects.requireNonNull(reader.release(call.id(), revision), "the release was made");
@@ -52,7 +52,7 @@ final class ReleaseRoutes {
         });
     }
 
-    /// Responds without a body if there is none, as Apollo does.
+    /// Responds with the current release. If there is none, the response has no body, as in Apollo.
     private CompletableFuture<ApolloResponse> latest(Call call) {
         return api.access().query(call.caller(), ConfigPermission.RELEASES, call.id(), reader -> {
             long current = reader.current(call.id()).release();
@@ -61,8 +61,8 @@ final class ReleaseRoutes {
         });
     }
 
-    /// The id is the revision of the release. If it consists of several namespaces, all of them are
-    /// rolled back together.
+    /// Rolls back a release, whose id in the path is its revision. If several namespaces were
+    /// released together, all of them are rolled back together.
     private CompletableFuture<ApolloResponse> rollBack(ApolloRequest request, Caller caller) {
         String environment = api.namespaces().environmentOf(request.part(0));
         long release = revision(request.part(1));
@@ -94,7 +94,7 @@ final class ReleaseRoutes {
         return Long.parseLong(id);
     }
 
-    /// The namespaces that have this current release.
+    /// Returns the namespaces of the environment whose current release has this revision.
     private List<NamespaceId> released(ConfigReader reader, String environment, long release) {
         var all = reader.namespaces(List.of(api.namespaces().organisation()));
         return all.stream()
@@ -103,8 +103,9 @@ final class ReleaseRoutes {
                 .toList();
     }
 
-    /// The release that clients had before this one; 0 for none. A rollback counts as the release
-    /// whose file it has, so that the next one goes further back.
+    /// Returns the revision of the main release before the given one, or 0 if there is none. A
+    /// rollback counts as the release that it restored, so that a second rollback goes further
+    /// back.
     private static long previous(ConfigReader reader, NamespaceId id, long revision) {
         var release = reader.release(id, revision);
         while (release != null && release.kind() == ReleaseKind.ROLLBACK) {

@@ -21,7 +21,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.ReverseMap;
 import org.xbill.DNS.Type;
 
-/// Finds the records for a question.
+/// Finds the records that answer a DNS question.
 final class Answers {
     private static final Name IPV4_ADDRESSES = Name.fromConstantString("in-addr.arpa.");
     private static final Name IPV6_ADDRESSES = Name.fromConstantString("ip6.arpa.");
@@ -37,12 +37,13 @@ final class Answers {
                 .toList();
     }
 
-    /// Returns null for a name outside of the domains.
+    /// Returns the zone that contains the name, or null if the name is outside of the served
+    /// domains.
     @Nullable
     ZoneRecords zone(Name name) {
         for (Name domain : domains) {
             if (name.subdomain(domain)) {
-                // The answer spells the domain as the question does: some resolvers check that.
+                // Keep the question's upper and lower case in the domain, because some resolvers check it.
                 Name spelled = new Name(name, name.labels() - domain.labels());
                 return new ZoneRecords(spelled, options.datacenter(), options.ttlSeconds());
             }
@@ -50,7 +51,9 @@ final class Answers {
         return null;
     }
 
-    /// @param instancesMax most instances of a service in the answer
+    /// Returns the answer for a name and a record type.
+    ///
+    /// @param instancesMax the most instances of a service to include
     DnsAnswer find(Name name, int type, int instancesMax) {
         if (!directory.isReadable()) {
             return DnsAnswer.REFUSED;
@@ -90,8 +93,10 @@ final class Answers {
                         labels.subList(0, labels.lastIndexOf(datacenter)));
     }
 
-    /// @param source the directory of the data centre
-    /// @param labels the labels before the data centre
+    /// Returns the answer for a name within one data centre.
+    ///
+    /// @param source the directory of that data centre
+    /// @param labels the labels of the name that come before the data centre
     private static DnsAnswer find(
             ZoneRecords zone, Name name, int type, int instancesMax, DnsDirectory source, List<String> labels) {
         return switch (Subject.of(labels)) {
@@ -133,7 +138,8 @@ final class Answers {
         return available;
     }
 
-    /// A random choice in random order, so that clients that take the first address share the load.
+    /// Answers with a random selection of the instances, in random order. This spreads the load of
+    /// clients that always use the first address.
     private static DnsAnswer instances(
             ZoneRecords zone, Name name, int type, List<ServiceInstance> available, int instancesMax) {
         if (available.isEmpty()) {
@@ -156,7 +162,8 @@ final class Answers {
         return DnsAnswer.of(withoutSurplusAliases(List.copyOf(entries.values())));
     }
 
-    /// A name may have one CNAME record, and then no others.
+    /// Enforces the DNS rule that a name with a CNAME record has no other records. Drops the CNAME
+    /// records if there are other records, and otherwise keeps only the first.
     private static List<Entry> withoutSurplusAliases(List<Entry> entries) {
         List<Entry> others = entries.stream()
                 .filter(each -> !(each.record() instanceof CNAMERecord))

@@ -15,14 +15,16 @@ record DnsAnswer(int rcode, boolean isAuthoritative, List<Entry> entries) {
         entries = List.copyOf(entries);
     }
 
-    /// The name exists; there may be no records of the type.
+    /// Returns the answer for a name that exists. The list is empty if the name has no records of
+    /// the requested type.
     static DnsAnswer of(List<Entry> entries) {
         return new DnsAnswer(Rcode.NOERROR, true, entries);
     }
 
-    /// A record of the answer.
+    /// One record of the answer section.
     ///
-    /// @param additional the addresses of its target, which save the client another query
+    /// @param additional the address records of the record's target, which save the client another
+    ///     query
     record Entry(Record record, List<Record> additional) {
         Entry {
             additional = List.copyOf(additional);

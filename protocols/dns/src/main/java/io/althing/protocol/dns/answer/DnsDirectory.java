@@ -6,22 +6,25 @@ import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What DNS answers from. Names arrive in lower case and match names in any case.
+/// The source of the services and nodes from which DNS queries are answered. Names are passed in
+/// lower case, and must be matched without regard to case.
 public interface DnsDirectory {
-    /// Whether clients of DNS may read anything. If not, each query is refused.
+    /// Returns whether DNS clients may read anything at all. If not, every query is refused.
     boolean isReadable();
 
-    /// What is known of another data centre; null if there is none with this name.
+    /// Returns the directory of another data centre, or null if no data centre has this name.
     @Nullable
     DnsDirectory datacenter(String name);
 
-    /// The instances of a service, whatever their state and health; none if DNS may not read them.
+    /// Returns all instances of a service, whatever their state and health. The list is empty if
+    /// DNS clients may not read the service.
     List<ServiceInstance> instances(String service);
 
     /// The result of a prepared query.
     ///
-    /// @param datacenter where the instances are; empty for that of this directory
-    /// @param ttlSeconds how long resolvers may keep it; 0 for as long as other responses
+    /// @param datacenter the data centre of the instances, or an empty string for this directory's
+    ///     data centre
+    /// @param ttlSeconds how long resolvers may cache the result, or 0 for the default
     record QueryResult(List<ServiceInstance> instances, String datacenter, long ttlSeconds) {}
 
     /// Executes a prepared query of Consul's API. Returns null if there is none with this name.
@@ -32,9 +35,9 @@ public interface DnsDirectory {
     @Nullable
     Node node(String name);
 
-    /// The names of the nodes that have an IP address.
+    /// Returns the names of the nodes that have this IP address.
     List<String> nodesAt(InetAddress address);
 
-    /// The IP addresses of the servers that answer DNS queries.
+    /// Returns the IP addresses of the servers that answer DNS queries.
     List<InetAddress> servers();
 }

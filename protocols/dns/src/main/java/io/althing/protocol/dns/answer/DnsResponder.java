@@ -20,21 +20,23 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/// Responds to DNS queries. No query makes it throw. For one thread at a time if the directory is.
+/// Parses DNS queries and encodes their responses. No query causes an exception. This class is
+/// thread-safe only if its directory is.
 public final class DnsResponder {
-    /// The size that passes most networks without fragments (DNS flag day 2020). Responses name it as
-    /// the limit for queries.
+    /// The largest message that passes most networks without fragmentation (DNS flag day 2020).
+    /// Responses advertise it as the size limit for queries.
     static final int UNFRAGMENTED_BYTES_MAX = 1232;
 
-    /// What a datagram holds with the longest headers of IPv4 and UDP. Below that, the client decides:
-    /// HAProxy asks for 8,192 bytes, and takes an instance that is left out for one that is gone.
+    /// The largest UDP payload that fits with the longest IPv4 and UDP headers. Up to this size,
+    /// the client's own limit applies. A lower cap would harm HAProxy, which asks for 8,192 bytes
+    /// and treats an omitted instance as gone.
     private static final int UDP_BYTES_MAX = 65_467;
 
     private static final int PLAIN_UDP_BYTES_MAX = 512;
     private static final int PLAIN_UDP_INSTANCES_MAX = 3;
     private static final int TCP_BYTES_MAX = 65_535;
 
-    /// A compressed A record.
+    /// The size of the smallest record, which is an A record with a compressed name.
     private static final int RECORD_BYTES_MIN = 16;
 
     private static final int QR_BIT = 0x80;
@@ -45,9 +47,10 @@ public final class DnsResponder {
         this.answers = new Answers(directory, options);
     }
 
-    /// Returns the response; null if the bytes are no query.
+    /// Returns the response, or null if the bytes are not a query.
     ///
-    /// @param isUdp whether the sender may have forged its address, and can receive little
+    /// @param isUdp whether the query came over UDP, where the sender's address may be forged and
+    ///     responses must be small
     public byte @Nullable [] respond(byte[] bytes, boolean isUdp) {
         return respond(bytes, query -> {
             Record question = query.getQuestion();
@@ -61,26 +64,28 @@ public final class DnsResponder {
                     question.getName(),
                     question.getType(),
                     isPlainUdp ? PLAIN_UDP_INSTANCES_MAX : bytesMax / RECORD_BYTES_MIN);
-            // A client that names the smallest size is like one without EDNS: it gets a choice.
+            // A client that advertises the minimum size of 512 bytes gets a subset of the records, without the
+            // truncation flag.
             boolean marksTruncation = isPlainUdp || isUdp && bytesMax > PLAIN_UDP_BYTES_MAX;
             return fitted(query, answer, bytesMax, marksTruncation);
         });
     }
 
-    /// Returns a response that is not longer than the query and tells the client to repeat it over
-    /// TCP, where it cannot forge its address; null if the bytes are no query.
+    /// Returns an empty, truncated response, or null if the bytes are not a query. The response is
+    /// no longer than the query. It makes the client retry over TCP, where the client cannot forge
+    /// its address.
     public byte @Nullable [] referToTcp(byte[] bytes) {
         return respond(bytes, DnsResponder::truncated);
     }
 
-    /// Returns what resolves the names that this one does not serve.
+    /// Returns a forwarder for the names that this responder does not serve.
     ///
-    /// @param clients the networks that may ask for such names, besides this machine
+    /// @param clients the networks that may query such names, besides this machine
     public Recursors recursors(List<InetSocketAddress> servers, TargetNetworks clients) {
         return new Recursors(servers, clients, name -> answers.zone(name) != null);
     }
 
-    /// Returns null for a host name, without looking it up.
+    /// Parses an IP address. Returns null for a host name, and never does a DNS lookup.
     public static @Nullable InetAddress address(String host) {
         return ZoneRecords.literal(host);
     }
@@ -91,7 +96,7 @@ public final class DnsResponder {
     }
 
     private static byte @Nullable [] respond(byte[] bytes, Response response) {
-        // A response to a response could go back and forth forever.
+        // Never answer a response: two servers could keep answering each other forever.
         if (bytes.length < Header.LENGTH || (bytes[2] & QR_BIT) != 0) {
             return null;
         }
@@ -118,12 +123,13 @@ public final class DnsResponder {
         try {
             return response.to(query);
         } catch (RuntimeException _) {
-            // Resolvers ignore one without the question, and wait.
+            // Include the question, because resolvers ignore a response without it and keep waiting.
             return begin(query, Rcode.SERVFAIL).toWire();
         }
     }
 
-    /// A response without a question, for a query that may be unreadable.
+    /// Returns an error response that has only a header. It works even if the rest of the query
+    /// cannot be parsed.
     private static byte[] failed(byte[] query, int rcode) {
         var header = new Header((query[0] & 0xff) << 8 | query[1] & 0xff);
         header.setOpcode(query[2] >> 3 & 0xf);
@@ -158,7 +164,8 @@ public final class DnsResponder {
                 : Math.clamp(options.getPayloadSize(), PLAIN_UDP_BYTES_MAX, UDP_BYTES_MAX);
     }
 
-    /// Leaves out additional records first, which clients can do without, then records of the answer.
+    /// Encodes the response so that it fits into `bytesMax`. It first drops the additional records,
+    /// which are optional, and then records of the answer.
     private byte[] fitted(Message query, DnsAnswer answer, int bytesMax, boolean marksTruncation) {
         int count = answer.entries().size();
         byte[] response = response(query, answer, count, true, false);

@@ -14,15 +14,17 @@ import org.xbill.DNS.Name;
 import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.Type;
 
-/// Finds the records for `NAME.NAMESPACE.svc.cluster.local` and the names below it, as Kubernetes'
-/// specification for DNS has them.
+/// Finds the records for `NAME.NAMESPACE.svc.cluster.local` and the names below it, following
+/// Kubernetes' DNS specification.
 record KubernetesAnswers(DnsDirectory directory, ZoneRecords zone, Name name, int type, int instancesMax) {
     static final Name DOMAIN = Name.fromConstantString("cluster.local.");
 
     private static final int SERVICE_LABELS = 3;
     private static final int WEIGHT = 100;
 
-    /// @param labels those before the domain; at least one
+    /// Returns the answer for the name.
+    ///
+    /// @param labels the labels of the name that come before the domain; at least one
     DnsAnswer find(List<String> labels) {
         int first = labels.size() - SERVICE_LABELS;
         if (!labels.getLast().equals("svc")) {
@@ -76,7 +78,9 @@ record KubernetesAnswers(DnsDirectory directory, ZoneRecords zone, Name name, in
         return endpoint.definition().labels().getOrDefault(KubernetesNames.HOSTNAME_LABEL, "");
     }
 
-    /// @param prefix `_PORT` and `_PROTOCOL`, or empty for all ports
+    /// Returns the SRV records for the ports of a service.
+    ///
+    /// @param prefix the labels `_PORT` and `_PROTOCOL`, or an empty list for all ports
     private List<Entry> services(Node service, List<String> prefix) {
         List<Entry> entries = new ArrayList<>();
         for (Map.Entry<String, String> port : service.labels().entrySet()) {

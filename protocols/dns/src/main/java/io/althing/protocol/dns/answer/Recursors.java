@@ -29,8 +29,9 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
-/// Passes queries for names outside of the served domains on to other resolvers. Only this machine and
-/// the networks that the operator names may ask: an open resolver is used to flood others. Any thread.
+/// Forwards queries for names outside of the served domains to other resolvers, the recursors. Only
+/// this machine and the configured networks may use it, because attackers abuse open resolvers to
+/// flood others. Thread-safe.
 public final class Recursors {
     public static final Recursors NONE = new Recursors(List.of(), TargetNetworks.NONE, _ -> true);
 
@@ -52,9 +53,12 @@ public final class Recursors {
         this.isServed = isServed;
     }
 
-    /// @param value such as `10.0.0.2,10.0.0.3:5353,[fd00::2]:53`; empty for none
-    /// @throws IllegalArgumentException if it is not valid; the message continues a sentence that
-    ///     begins with the name of the setting
+    /// Parses a list of recursor addresses.
+    ///
+    /// @param value a list such as `10.0.0.2,10.0.0.3:5353,[fd00::2]:53`, or an empty string for
+    ///     none
+    /// @throws IllegalArgumentException if an address is not valid. The message continues a
+    ///     sentence that begins with the name of the setting
     public static List<InetSocketAddress> parse(String value) {
         List<InetSocketAddress> servers = new ArrayList<>();
         for (String text : value.isEmpty() ? new String[0] : value.split(",", -1)) {
@@ -72,10 +76,11 @@ public final class Recursors {
         return servers;
     }
 
-    /// Returns what completes a response with the help of a recursor, and may block for some seconds;
-    /// null if the response is complete, or the client may not use recursors.
+    /// Returns a task that produces the final response with the help of a recursor. The task may
+    /// block for some seconds. Returns null if no recursor is needed, or if the client may not use
+    /// recursors.
     ///
-    /// @param own what the [DnsResponder] has responded
+    /// @param own the response of the [DnsResponder] to this query
     public @Nullable Supplier<byte[]> completion(byte[] query, byte[] own, InetAddress client, boolean isUdp) {
         if (servers.isEmpty() || !client.isLoopbackAddress() && !clients.contains(client)) {
             return null;
@@ -100,7 +105,8 @@ public final class Recursors {
             boolean isUnknown = response.getRcode() == Rcode.REFUSED || response.getRcode() == Rcode.NXDOMAIN;
             return isUnknown && type != Type.AXFR && type != Type.IXFR ? () -> forward(asked, isUdp, bytesMax) : null;
         }
-        // The resolvers of C libraries do not follow an alias themselves.
+        // Resolve a CNAME that points outside of the served domains, because the resolvers of C libraries do not
+        // follow it.
         return (type == Type.A || type == Type.AAAA)
                         && response.getSection(Section.ANSWER).stream()
                                         .findFirst()
@@ -125,13 +131,14 @@ public final class Recursors {
         return response.toWire(bytesMax);
     }
 
-    /// Asks the recursors in their order, until one has an answer.
+    /// Queries the recursors in order, and returns the first valid answer. Returns no answer if too
+    /// many queries are already waiting.
     private Optional<Message> ask(Message query, boolean isUdp) {
         if (!waiting.tryAcquire()) {
             return Optional.empty();
         }
         try {
-            // With the client's ID, the client could forge the response.
+            // Use a random ID. If the client's ID were kept, the client could forge the recursor's response.
             query.getHeader().setID(new SecureRandom().nextInt(1 << Short.SIZE));
             return servers.stream()
                     .flatMap(server -> exchange(server, query.toWire(), isUdp).stream())

@@ -4,13 +4,15 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.net.InetAddress;
 import java.util.Arrays;
 
-/// Limits how many full responses go to one network over UDP. The sender of a query can forge its
-/// address, and the responses, which are longer, would flood the owner of that address. Any thread.
+/// Limits how many full responses per second go to one network over UDP. The sender of a query can
+/// forge its address, and the larger responses would then flood the real owner of that address.
+/// Thread-safe.
 public final class SourceLimits {
-    /// Enough for the resolvers of a network, and too few to flood it.
+    /// The default limit of responses per second. It is enough for the resolvers of a network, and
+    /// too low to flood the network.
     public static final int PER_SECOND_DEFAULT = 1_000;
 
-    /// Networks share a counter when their hashes are equal.
+    /// The number of counters. Networks with the same hash share a counter.
     private static final int COUNTERS = 1 << 14;
 
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -20,26 +22,27 @@ public final class SourceLimits {
 
     private final int perSecond;
 
-    /// So that a sender cannot choose networks that share a counter.
+    /// Randomizes the hash, so that an attacker cannot choose networks that share a counter.
     private final int salt;
 
-    /// Guarded by this, as is [#beginNanos].
+    /// The counts of the current second. This array and [#beginNanos] are guarded by `this`.
     @GuardedBy("this")
     private final int[] counters = new int[COUNTERS];
 
     @GuardedBy("this")
     private long beginNanos;
 
-    /// @param perSecond most full responses to a network
-    /// @param salt random
+    /// @param perSecond the most full responses per second to one network
+    /// @param salt a random number
     public SourceLimits(int perSecond, int salt, long nowNanos) {
         this.perSecond = perSecond;
         this.salt = salt;
         this.beginNanos = nowNanos;
     }
 
-    /// Counts a query, and returns whether its network has had fewer than the limit in this second.
-    /// Queries from this machine are not limited: other machines cannot forge its address.
+    /// Counts a query, and returns whether its network is still below the limit for this second.
+    /// Queries from a loopback address are not limited, because other machines cannot forge such an
+    /// address.
     public synchronized boolean admit(InetAddress source, long nowNanos) {
         if (source.isLoopbackAddress()) {
             return true;
@@ -51,8 +54,8 @@ public final class SourceLimits {
         return counters[counter(source)]++ < perSecond;
     }
 
-    /// Counts a long response to an admitted query once more for each further packet that it takes,
-    /// so that the limit also bounds the bytes.
+    /// Charges a large response once more for each additional packet that it needs, so that the
+    /// limit also bounds the bytes.
     public synchronized void countResponse(InetAddress source, int sizeBytes) {
         if (!source.isLoopbackAddress()) {
             counters[counter(source)] += (sizeBytes - 1) / DnsResponder.UNFRAGMENTED_BYTES_MAX;

@@ -6,9 +6,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 
-/// What a name within the domain stands for.
+/// The thing that a DNS name within a served domain refers to, such as a service or a node.
 sealed interface Subject {
-    /// @param tag empty for all instances
+    /// The instances of a service.
+    ///
+    /// @param tag the tag that instances must have, or an empty string for all instances
     record Service(String name, String tag) implements Subject {}
 
     record Node(String name) implements Subject {}
@@ -19,15 +21,16 @@ sealed interface Subject {
     /// An IP address that is written in the name itself, in hexadecimal.
     record Address(InetAddress address) implements Subject {}
 
-    /// A name that only has others below it, such as `service.consul`. Resolvers that ask label by
-    /// label must learn that it exists.
+    /// A name that has no records but has names below it, such as `service.consul`. It must be
+    /// reported as existing, because some resolvers query one label at a time.
     record Parent() implements Subject {}
 
     record Unknown() implements Subject {}
 
     Set<String> KINDS = Set.of("service", "node", "query", "addr");
 
-    /// The data centre that a name ends with: `web.service.dc2`, or `web.service.dc2.dc`. Empty for none.
+    /// Returns the data centre at the end of a name, or an empty string if there is none. For
+    /// example, it returns `dc2` for `web.service.dc2` and for `web.service.dc2.dc`.
     ///
     /// @param labels the labels before the domain, in lower case
     static String datacenter(List<String> labels) {
@@ -39,7 +42,9 @@ sealed interface Subject {
         return last >= 0 && !KINDS.contains(labels.get(last)) && (hasKind || last == 0) ? labels.get(last) : "";
     }
 
-    /// @param labels the labels before the domain and the data centre, in lower case
+    /// Parses a name.
+    ///
+    /// @param labels the labels before the data centre and the domain, in lower case
     static Subject of(List<String> labels) {
         int end = labels.size();
         if (end == 0) {
@@ -66,7 +71,7 @@ sealed interface Subject {
         if (!last.startsWith("_")) {
             return new Service(last, String.join(".", names.subList(0, names.size() - 1)));
         }
-        // RFC 2782: _NAME._PROTOCOL, where Consul lets a tag take the place of the protocol.
+        // The form of RFC 2782 is _NAME._PROTOCOL. Consul also allows a tag in place of the protocol.
         if (names.size() == 1) {
             return new Parent();
         }

@@ -28,7 +28,7 @@ import org.xbill.DNS.SRVRecord;
 import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
-/// Makes the records of one domain.
+/// Creates the DNS records of one domain.
 record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
     private static final int PRIORITY = 1;
     private static final int TXT_STRING_MAX = 255;
@@ -41,9 +41,10 @@ record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
         return asked == type || asked == Type.ANY;
     }
 
-    /// An A, AAAA or CNAME record for a host, if the client asked for it.
+    /// Returns the A, AAAA or CNAME record for a host, or an empty list if the record does not
+    /// match the requested type.
     ///
-    /// @param host IP address or host name
+    /// @param host an IP address or a host name
     List<Record> host(Name name, int asked, String host) {
         InetAddress address = literal(host);
         if (address != null) {
@@ -60,7 +61,7 @@ record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
         return wants(asked, Type.AAAA) ? List.of(new AAAARecord(name, DClass.IN, ttlSeconds, address)) : List.of();
     }
 
-    /// Returns null if the instance has an address that no DNS record can hold.
+    /// Returns the SRV record of an instance, or null if its address cannot be expressed in DNS.
     @Nullable
     Entry service(Name name, ServiceInstance instance) {
         Name target = target(instance);
@@ -82,7 +83,9 @@ record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
         return new Entry(service, address == null ? List.of() : address(target, Type.ANY, address));
     }
 
-    /// The node if the instance has its address, as people can read that name.
+    /// Returns the target name for an instance's SRV record, or null if there is no valid name. If
+    /// the instance uses its node's IP address, the node's name is preferred, because people can
+    /// read it.
     private @Nullable Name target(ServiceInstance instance) {
         InetAddress address = literal(instance.host());
         if (address == null) {
@@ -96,7 +99,7 @@ record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
                 : absolute(HexFormat.of().formatHex(address.getAddress()) + ".addr." + datacenter, domain);
     }
 
-    /// Returns null if the name of the node cannot be part of a DNS name.
+    /// Returns the DNS name of a node, or null if the node's name is not valid in DNS.
     @Nullable
     Name node(String node) {
         return node.endsWith(".") ? null : absolute(node + ".node." + datacenter, domain);
@@ -110,7 +113,7 @@ record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
         }
     }
 
-    /// A TXT record for each label, as `key=value` (RFC 1464).
+    /// Returns a TXT record of the form `key=value` (RFC 1464) for each label of the node.
     List<Entry> texts(Name name, Node node) {
         List<Entry> texts = new ArrayList<>();
         for (Map.Entry<String, String> label : node.labels().entrySet()) {
@@ -120,7 +123,7 @@ record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
         return texts;
     }
 
-    /// Splits a text into strings that begin with their length.
+    /// Encodes a text as TXT data: strings of at most 255 bytes, each preceded by its length.
     private static byte[] strings(byte[] text) {
         int count = Math.ceilDiv(text.length, TXT_STRING_MAX);
         byte[] strings = new byte[text.length + count];
@@ -144,7 +147,8 @@ record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
         return new Entry(new NSRecord(domain, DClass.IN, ttlSeconds, name), addresses);
     }
 
-    /// Its last field tells resolvers how long they may remember that a name does not exist.
+    /// Returns the SOA record of the domain. Its last field tells resolvers how long they may cache
+    /// that a name does not exist.
     Record startOfAuthority() {
         return new SOARecord(
                 domain,
@@ -163,7 +167,7 @@ record ZoneRecords(Name domain, String datacenter, long ttlSeconds) {
         return Name.fromConstantString(label + "." + domain);
     }
 
-    /// Returns null for a host name, without looking it up.
+    /// Parses an IP address. Returns null for a host name, and never does a DNS lookup.
     static @Nullable InetAddress literal(String host) {
         byte[] bytes = Address.toByteArray(host, Address.IPv4);
         if (bytes == null) {

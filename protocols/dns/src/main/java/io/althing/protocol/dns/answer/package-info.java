@@ -1,5 +1,5 @@
-/// Answers to DNS queries: a message in, a message out. Members answer from the replicated registry,
-/// agents from a cache.
+/// Computes the response to a DNS query. Members use this package with the replicated registry, and
+/// agents use it with their cache.
 @NullMarked
 package io.althing.protocol.dns.answer;
 

@@ -20,20 +20,22 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the messages in the log, and passes each to its subscribers in that order. Any thread.
+/// Follows the published messages in the replicated state, and delivers them in order to the
+/// subscribers on this member. Thread-safe.
 public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
-    /// A pattern can need the product of its length and that of the channel; usual ones need their
-    /// sum.
+    /// The most steps for matching one pattern against one channel name. A typical match takes the
+    /// sum of both lengths, but the worst case takes their product.
     private static final long PATTERN_STEPS_MAX = 2_000;
 
-    /// All subscribers at this member wait meanwhile.
+    /// The most matching steps for one user's patterns in one batch of messages. All subscribers on
+    /// this member wait while patterns are matched.
     @Limit(
             of = "steps to compare the patterns of one user with the messages that arrive together",
             beyond = "its subscribers with patterns are disconnected")
     private static final long USER_STEPS_MAX = 5_000_000;
 
-    /// What one subscription names. Its order keeps a hash table fast when a client chooses names
-    /// with one hash.
+    /// The channel or pattern of one subscription. It is comparable so that hash tables stay fast
+    /// even if a client chooses names with colliding hashes.
     public record Interest(boolean isPattern, Bytes name) implements Comparable<Interest> {
         @Override
         public int compareTo(Interest other) {
@@ -41,16 +43,18 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         }
     }
 
-    /// Its methods are called on any thread, and must not block.
+    /// A subscriber. Its methods may be called on any thread, and must not block.
     public interface Receiver {
-        /// @param revision of the operation that has published it; [Long#MAX_VALUE] for news of
-        ///     this member
+        /// Receives a message that matches a subscription.
+        ///
+        /// @param revision the revision at which the message was published, or [Long#MAX_VALUE] for
+        ///     a Sentinel notification that this member created
         void receive(Interest interest, RedisTables.Published message, long revision);
 
-        /// A message may be lost, which the client must notice.
+        /// Disconnects the client, so that it notices that it may have missed a message.
         void disconnect();
 
-        /// Returns the name of the user; empty if there is none.
+        /// Returns the name of the subscriber's user, or an empty string if there is none.
         String user();
     }
 
@@ -62,7 +66,7 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
     private final Map<Bytes, Set<Receiver>> channels = new ConcurrentHashMap<>();
     private final Map<Bytes, Set<Receiver>> patterns = new ConcurrentHashMap<>();
 
-    /// Opened for the first subscriber.
+    /// The feed of published messages, which is opened for the first subscriber.
     @GuardedBy("this")
     private @Nullable ChangeFeed feed;
 
@@ -74,7 +78,8 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         return interest.isPattern ? patterns : channels;
     }
 
-    /// The receiver gets each message that this member applies after this call.
+    /// Adds a subscription. The receiver gets every matching message that this member applies after
+    /// this call.
     public synchronized void add(Interest interest, Receiver receiver) {
         tableOf(interest)
                 .computeIfAbsent(interest.name, _ -> ConcurrentHashMap.newKeySet())
@@ -130,8 +135,9 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         });
     }
 
-    /// Returns the count of the first user of a pattern who has steps left, and disconnects those
-    /// before it.
+    /// Returns the step counter to charge for matching a pattern: that of the first subscriber
+    /// whose user has steps left. Subscribers before it are disconnected. Returns null if no user
+    /// has steps left.
     private static @Nullable AtomicLong payerOf(Set<Receiver> receivers, Map<String, AtomicLong> stepsByUser) {
         for (Receiver each : receivers) {
             AtomicLong steps = stepsByUser.computeIfAbsent(each.user(), _ -> new AtomicLong());
@@ -152,7 +158,8 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         };
     }
 
-    /// A compaction or a snapshot has overtaken this member.
+    /// Disconnects all subscribers, because a compaction or a snapshot has skipped messages.
+    /// Returns the revision from which to continue.
     @Override
     public long restart() {
         long revision = context.member().store().revision();
@@ -163,13 +170,14 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         return revision;
     }
 
-    /// Returns how many subscriptions at this member name a channel itself.
+    /// Returns the number of subscriptions to this channel on this member, not counting patterns.
     public int subscribersOf(Bytes channel) {
         return channels.getOrDefault(channel, Set.of()).size();
     }
 
-    /// Returns how many subscriptions at this member get the messages of a channel. It runs on an
-    /// event loop, so it counts only some of very many patterns.
+    /// Returns the number of subscriptions on this member that match the channel, including
+    /// patterns. It runs on an event loop and limits its work, so the count can be too low if there
+    /// are very many patterns.
     public int receiversOf(Bytes channel) {
         int count = subscribersOf(channel);
         LongConsumer steps = limitedSteps();

@@ -12,8 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One `BLPOP` or `BRPOP` outside a transaction. The state machine never waits, so this repeats the
-/// command after each push to one of its lists. Belongs to the event loop of its connection.
+/// Executes one `BLPOP` or `BRPOP` outside of a transaction. The state machine never blocks, so
+/// this class retries the command after each push to one of its lists. Use it only on the event
+/// loop of its connection.
 final class BlockingPop {
     private final RedisSession session;
     private final RedisConnection connection;
@@ -39,7 +40,7 @@ final class BlockingPop {
         if (isAbandoned) {
             return new Known(RedisReplies.failure("TRYAGAIN this member closes the connection: ask another one"));
         }
-        // The wait begins before the attempt, so that no push falls between them.
+        // Start waiting before the attempt, so that a push right after the attempt is not missed.
         CompletableFuture<Boolean> next =
                 session.environment.listWaiters.nextPush(RedisCommands.of(words).keysOf(words).stream()
                         .map(name -> RedisKey.of(session.database, name))
@@ -66,7 +67,7 @@ final class BlockingPop {
         }));
     }
 
-    /// Ends the wait, so that no element is taken for a connection that closes.
+    /// Cancels the wait, so that no element is popped for a connection that is closing.
     void abandon() {
         isAbandoned = true;
         if (push != null) {

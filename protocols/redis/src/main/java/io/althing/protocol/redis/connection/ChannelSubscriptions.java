@@ -31,15 +31,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The channels and patterns of one connection. Belongs to its event loop, except for the methods
-/// of the receiver.
+/// Manages the channel and pattern subscriptions of one connection. Use it only on the connection's
+/// event loop. The methods of [ChannelHub.Receiver] may be called on any thread.
 final class ChannelSubscriptions implements ChannelHub.Receiver {
     @Limit(of = "names of the channels of a connection, each counted with 128 bytes more", unit = Limit.Unit.BYTES)
     private static final int NAME_BYTES_MAX = 2 << 20;
 
     private static final int ENTRY_BYTES = 128;
 
-    /// Each message is compared with each pattern.
+    /// The most patterns of one connection. The limit is low because every message is matched
+    /// against every pattern.
     @Limit(of = "patterns of a connection")
     private static final int PATTERNS_MAX = 100;
 
@@ -57,7 +58,7 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
     private final ChannelHub hub;
     private final WatchCounter counter;
 
-    /// The revision at which each has begun.
+    /// The subscriptions, each with the revision at which it began.
     private final Map<Interest, Long> revisions = new LinkedHashMap<>();
 
     private long nameBytes;
@@ -83,7 +84,8 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
         return session.rights().allows(RedisRights.CHANNELS, channel, false);
     }
 
-    /// A pattern needs no permission: it gets only the messages that its user may read.
+    /// Returns whether the user may have this subscription. A pattern needs no permission, because
+    /// it only receives messages from channels that the user may read.
     private boolean isAllowed(Interest interest) {
         return interest.isPattern() || SentinelView.isNewsChannel(interest.name()) || mayRead(interest.name());
     }
@@ -92,8 +94,8 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
         return revisions.keySet().stream().allMatch(this::isAllowed);
     }
 
-    /// Confirms once this member is up to date, so that the client gets no message from before its
-    /// request.
+    /// Executes `SUBSCRIBE` or `PSUBSCRIBE`. The subscription starts after this member has caught
+    /// up with the leader, so that the client receives no message from before its request.
     PlannedReply subscribe(RedisWords words, boolean isPattern) {
         List<Interest> wanted = words.from(1).stream()
                 .map(name -> new Interest(isPattern, name))
@@ -196,7 +198,7 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
         counter.close();
     }
 
-    /// Executes `PUBSUB`, for this member only.
+    /// Executes `PUBSUB`. The numbers cover only the subscriptions on this member.
     RedisReply describe(RedisWords words) {
         return switch (words.option(1)) {
             case "numpat" -> integer(hub.patternCount());

@@ -24,7 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// `AUTH`, `HELLO` and `CLIENT`: who a connection is.
+/// Executes `AUTH`, `HELLO` and `CLIENT`, the commands that set or show the identity of a
+/// connection.
 record ClientCommands(RedisSession session) {
     private static final String DEFAULT_USER = "default";
     private static final Pattern NAME = Pattern.compile("[!-~]{0,256}");
@@ -39,8 +40,8 @@ record ClientCommands(RedisSession session) {
                 () -> OK);
     }
 
-    /// A client that can send only a password gives `user:password`, unless there is a user
-    /// `default`.
+    /// Checks a password and logs the connection in. A client that cannot send a user name may send
+    /// `user:password` as its password, unless a user named `default` exists.
     private PlannedReply logIn(String givenUser, String givenPassword, Supplier<RedisReply> then) {
         int colon = givenUser.equals(DEFAULT_USER) && session.auth().user(DEFAULT_USER) == null
                 ? givenPassword.indexOf(':')
@@ -53,7 +54,7 @@ record ClientCommands(RedisSession session) {
         return new PlannedReply.Deferred(checked.thenApply(outcome -> () -> {
             requireCorrect(outcome);
             if (!login.equals(session.loginOf(user))) {
-                // The password has just changed, and the comparison may have had the old one.
+                // The password changed during the check, which may have used the old one. Check again.
                 return logIn(givenUser, givenPassword, then);
             }
             session.login = login;

@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Wakes the clients of this member that wait for an element of a list. Any thread.
+/// Wakes up the clients of this member that are blocked until a list gets an element. Thread-safe.
 final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
     private final ProtocolContext context;
     private final Map<RedisKey, Set<CompletableFuture<Boolean>>> waiters = new ConcurrentHashMap<>();
 
-    /// Opened for the first waiter.
+    /// The feed of list changes, which is opened for the first waiter.
     @GuardedBy("this")
     private @Nullable ChangeFeed feed;
 
@@ -29,8 +29,8 @@ final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
         this.context = context;
     }
 
-    /// Returns what becomes true when this member next applies a push to one of the lists. The
-    /// caller ends the wait by completing it.
+    /// Returns a future that completes with true when this member next applies a push to one of the
+    /// lists. To cancel the wait, complete the future yourself.
     synchronized CompletableFuture<Boolean> nextPush(List<RedisKey> lists) {
         var push = new CompletableFuture<Boolean>();
         for (RedisKey list : lists) {
@@ -70,7 +70,8 @@ final class ListWaiters implements ChangeFeed.Listener, AutoCloseable {
         List.copyOf(pushes).forEach(push -> push.complete(true));
     }
 
-    /// A compaction or a snapshot has overtaken this member.
+    /// Wakes up all waiters, because a compaction or a snapshot may have skipped pushes. Returns
+    /// the revision from which to continue.
     @Override
     public long restart() {
         long revision = context.member().store().revision();

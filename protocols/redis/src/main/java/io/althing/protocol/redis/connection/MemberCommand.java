@@ -34,7 +34,7 @@ enum MemberCommand {
     private static final Map<String, MemberCommand> BY_NAME =
             Stream.of(values()).collect(Collectors.toMap(MemberCommand::label, Function.identity()));
 
-    /// See [RedisWords#fits].
+    /// The number of words that the command takes, in Redis' notation. See [RedisWords#fits].
     final int arity;
 
     MemberCommand(int arity) {
@@ -56,8 +56,8 @@ enum MemberCommand {
         };
     }
 
-    /// Returns whether it can be planned while earlier commands of the connection have no replies
-    /// yet.
+    /// Returns whether this is `MULTI`, `EXEC` or `DISCARD`. These commands need not wait for the
+    /// replies to earlier commands.
     boolean isOfTransaction() {
         return this == MULTI || this == EXEC || this == DISCARD;
     }

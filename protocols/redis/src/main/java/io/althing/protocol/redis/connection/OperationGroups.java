@@ -23,14 +23,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/// Executes the operations that a client has sent without waiting. They share one log entry, so
-/// they keep their order whatever fails, or one confirmation of the leader if they only read. Any
-/// thread.
+/// Executes a group of pipelined operations of one client. A group with writes becomes one log
+/// entry, so that no failure can reorder its operations. A read-only group shares one confirmation
+/// by the leader. Thread-safe.
 record OperationGroups(RedisEnvironment environment) {
-    /// Further reads wait until the client has taken the replies so far.
+    /// When the replies of a read-only group reach this size, its remaining reads wait until the
+    /// client has read these replies.
     private static final long READ_BYTES_MAX = 1 << 20;
 
-    /// Returns the replies to the first operations, at least one. It never fails.
+    /// Executes the group, or only its first operations, and returns at least one reply. The future
+    /// never fails: errors become error replies.
     CompletableFuture<List<RedisReply>> execute(Object connection, Caller caller, List<Awaited> group) {
         if (!group.stream().allMatch(each -> each.operation().hasOnly(RedisCommand.Effect.READ))) {
             return write(connection, caller, group);
@@ -46,7 +48,7 @@ record OperationGroups(RedisEnvironment environment) {
 
     private List<RedisReply> read(Caller caller, List<Awaited> group, KeyspaceView keys) {
         Member member = environment.context.member();
-        // The member may have learnt of a revocation while it has caught up for this read.
+        // Look up the permissions again. They may have been revoked while the member caught up for this read.
         var rights = RedisRights.of(member.store().auth(), caller);
         long nowMillis = member.clusterClock().millis();
         var replies = new ArrayList<RedisReply>();

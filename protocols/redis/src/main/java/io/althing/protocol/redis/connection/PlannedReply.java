@@ -8,18 +8,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// What a connection will send for a command, once all earlier ones have their replies.
+/// The reply to a command, or the way to obtain it. The connection sends it after the replies to
+/// all earlier commands.
 sealed interface PlannedReply {
     record Known(RedisReply reply) implements PlannedReply {}
 
-    /// The reply follows from an operation.
+    /// A reply that is computed from the result of an operation of the state machine.
     record Awaited(RedisOperation.Execute operation, Function<RedisResult, RedisReply> reply) implements PlannedReply {}
 
-    /// A message, or the confirmations of a subscription.
+    /// A reply that consists of push messages, such as the confirmations of a subscription.
     record Pushed(List<List<RedisReply>> messages) implements PlannedReply {}
 
-    /// No later command is planned before this has completed.
+    /// A reply that depends on an asynchronous step. No later command is planned until the step has
+    /// completed.
     ///
-    /// @param next is called on the event loop
+    /// @param next completes with a supplier of the reply, which is called on the event loop
     record Deferred(CompletableFuture<Supplier<PlannedReply>> next) implements PlannedReply {}
 }

@@ -31,9 +31,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the commands of one client, and sends their replies in order. While one group of commands
-/// is executed, those that arrive form the next one. Belongs to its event loop, except where a
-/// method says otherwise.
+/// Receives the commands of one client, and sends their replies in order. Commands that arrive
+/// while one group of commands is executed form the next group. Use this class only on the
+/// connection's event loop, except for the methods marked thread-safe.
 public final class RedisConnection extends ChannelInboundHandlerAdapter {
     @Limit(of = "commands of a connection that share a log entry", beyond = "the others share the next one")
     private static final int GROUP_COMMANDS_MAX = 256;
@@ -59,12 +59,12 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
     private long waitingBytes;
     private long groupBytes;
 
-    /// What the server knows of this connection's memory.
+    /// The memory of this connection as it was last reported to the server.
     private long heldBytes;
 
     private @Nullable RedisReply protocolError;
 
-    /// Whether this waits for the cluster, or for the user's rate.
+    /// Whether processing is paused for a response from the cluster, or for the user's rate limit.
     private boolean isBusy;
 
     private boolean isClosing;
@@ -80,7 +80,8 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
             environment.connections.remove(this);
             session.close();
             session.stopWaiting();
-            // A login or a write can keep this object long after the server has stopped counting it.
+            // Free the queue now. A pending login or write can keep this object alive after the server stops
+            // counting its memory.
             waiting.clear();
         });
     }
@@ -113,7 +114,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        // Not at once: this can be called within a write.
+        // Use a new task, because Netty can call this method in the middle of a write.
         execute(this::advance);
         context.fireChannelWritabilityChanged();
     }
@@ -156,13 +157,15 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         heldBytes = bytes;
     }
 
-    /// A reply is written even if the client does not read, because only then the server counts its memory.
+    /// Returns whether the next reply is ready. A ready reply is written even if the client does
+    /// not read, because the server only counts the memory of written replies.
     private boolean hasReply() {
         return channel.isActive()
                 && (group.peek() instanceof PlannedReply.Known || group.peek() instanceof PlannedReply.Pushed);
     }
 
-    /// Plans the next group, and returns whether there is one.
+    /// Takes waiting commands and plans them as the next group. Returns whether the group has any
+    /// commands.
     private boolean plan() {
         long pauseNanos = waiting.isEmpty() ? 0 : meter.pauseNanos();
         if (pauseNanos > 0) {
@@ -198,7 +201,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         return !group.isEmpty();
     }
 
-    /// Puts the replies in the place of the first operations.
+    /// Replaces the first awaited operations of the group by their replies.
     private void answer(List<RedisReply> replies) {
         Iterator<RedisReply> left = replies.iterator();
         for (int i = group.size(); i > 0; i--) {
@@ -220,7 +223,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         })));
     }
 
-    /// Runs a task on the event loop. An exception closes the connection. Any thread.
+    /// Runs a task on the event loop, and closes the connection if the task throws. Thread-safe.
     void execute(Runnable task) {
         try {
             channel.eventLoop().execute(() -> {
@@ -256,8 +259,8 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Sends a message. A client that does not read is disconnected, so that it knows that it has
-    /// missed some.
+    /// Sends a push message. A client with too many unread bytes is disconnected instead, so that
+    /// it notices the missed messages.
     void push(List<RedisReply> message) {
         if (!channel.isActive()) {
             return;
@@ -279,7 +282,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Any thread.
+    /// Disconnects a subscriber that would miss a message, and counts it. Thread-safe.
     void dropSubscriber() {
         if (channel.isActive()) {
             environment.droppedSubscribers.increment();
@@ -287,13 +290,14 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Executes no further command, and closes the connection after the replies to those under way.
+    /// Stops executing new commands, and closes the connection after the running commands are
+    /// answered.
     void closeAfterReplies() {
         isClosing = true;
         session.stopWaiting();
     }
 
-    /// Any thread.
+    /// Closes the connection after the running commands are answered. Thread-safe.
     void closeWhenIdle() {
         execute(() -> {
             closeAfterReplies();
@@ -301,8 +305,8 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /// Closes the connection if its user was deleted, has another password, or may not read one of
-    /// its channels any more. Any thread.
+    /// Closes the connection if its user was deleted, has a new password, or may no longer read one
+    /// of the subscribed channels. Thread-safe.
     void checkRights() {
         execute(() -> {
             if (!session.isStillAllowed()) {
@@ -311,7 +315,7 @@ public final class RedisConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /// Returns the client's address and port. Any thread.
+    /// Returns the client's address and port. Thread-safe.
     String remoteAddress() {
         return channel.remoteAddress() instanceof InetSocketAddress address
                 ? address.getHostString() + ":" + address.getPort()

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/// What all connections of a member share. Any thread.
+/// The objects and counters that all Redis connections of a member share. Thread-safe.
 public final class RedisEnvironment implements AutoCloseable {
     private static final long LEADER_CHECK_MILLIS = 100;
 
@@ -51,7 +51,8 @@ public final class RedisEnvironment implements AutoCloseable {
     private final ScheduledFuture<?> timer;
     private final Runnable endRevocations;
 
-    /// Used by the timer only.
+    /// Whether the member was cut off from the leader at the last check. Only the timer uses this
+    /// field.
     private boolean wasCutOff;
 
     public RedisEnvironment(ProtocolContext context, List<String> masterNames, List<RedisAddress> advertised) {
@@ -68,8 +69,9 @@ public final class RedisEnvironment implements AutoCloseable {
                         this::checkLeader, LEADER_CHECK_MILLIS, LEADER_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /// A subscriber at a member that is cut off would wait in vain, and only a closed connection
-    /// makes clients ask the Sentinels again.
+    /// Closes all connections when this member loses contact with the leader. Subscribers would
+    /// otherwise wait in vain, and clients only ask the Sentinels for another member after a
+    /// disconnect.
     private void checkLeader() {
         if (!connections.isEmpty()) {
             sentinel.update();
@@ -81,7 +83,7 @@ public final class RedisEnvironment implements AutoCloseable {
         }
     }
 
-    /// Returns who may send each command.
+    /// Returns the access that each command requires, by the command's name in upper case.
     public static Map<String, RouteAccess> requestAccess() {
         var all = new TreeMap<String, RouteAccess>();
         RedisCommands.all().forEach(each -> all.put(each.name().toUpperCase(Locale.ROOT), RouteAccess.USER));

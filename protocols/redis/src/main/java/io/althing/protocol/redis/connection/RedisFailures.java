@@ -8,7 +8,7 @@ import io.althing.platform.error.RequestException;
 import io.althing.store.command.CommandResult;
 import java.util.List;
 
-/// Spells the failures of the platform as Redis' errors.
+/// Translates failures of the platform into Redis error replies.
 final class RedisFailures {
     static final String NO_LOGIN = "NOAUTH Authentication required.";
 
@@ -20,12 +20,15 @@ final class RedisFailures {
                         .contains(RequestErrors.of(failure).kind());
     }
 
-    /// @param isWrite whether the request may have reached the log
+    /// Returns the error reply for a failure.
+    ///
+    /// @param isWrite whether the request was a write, which may have taken effect despite the
+    ///     failure
     static RedisReply replyTo(Throwable failure, boolean isWrite) {
         RequestException error = RequestErrors.of(failure);
         String text = RequestErrors.plainText(error).replaceFirst("^althing: ", "");
         if (isUnavailable(error)) {
-            // Clients repeat a command after TRYAGAIN, so that code is only for commands without an effect.
+            // Clients retry after TRYAGAIN, so use that code only if the command certainly had no effect.
             return RedisReplies.failure(
                     !isWrite || error.isNotExecuted()
                             ? "TRYAGAIN " + text

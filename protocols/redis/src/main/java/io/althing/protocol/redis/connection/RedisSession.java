@@ -28,14 +28,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a connection remembers between commands, and the choice of what executes each. Belongs to
-/// the event loop of its connection; `CLIENT LIST` reads the volatile fields from others.
+/// Holds the state that a connection keeps between commands, and dispatches each command. Use it
+/// only on the connection's event loop. `CLIENT LIST` reads the volatile fields from other threads.
 final class RedisSession {
-    /// The memory of a word besides its bytes.
+    /// The estimated memory overhead of one word of a command, in addition to its bytes.
     private static final int WORD_BYTES = 32;
 
-    /// What a subscriber may send with RESP2, in which it could not tell other replies from
-    /// messages.
+    /// The commands that a RESP2 subscriber may send. In RESP2, it could not distinguish the
+    /// replies to other commands from messages.
     private static final Set<String> WHILE_SUBSCRIBED =
             Set.of("subscribe", "psubscribe", "unsubscribe", "punsubscribe", "ping", "quit", "reset");
 
@@ -51,7 +51,8 @@ final class RedisSession {
     volatile String library = "";
     volatile String libraryVersion = "";
 
-    /// A password that the client has given. Like a token, it is valid until the user gets another.
+    /// A successful login with a password. Like a token, it is valid until the user's password
+    /// changes.
     record Login(String user, long passwordRevision) {}
 
     volatile @Nullable Login login;
@@ -73,7 +74,7 @@ final class RedisSession {
         this.subscriptions = new ChannelSubscriptions(this, connection);
     }
 
-    /// Any thread.
+    /// Returns the user on whose behalf the connection acts now. Thread-safe.
     Caller caller() {
         Login known = login;
         if (known == null || !auth().isEnabled()) {
@@ -82,7 +83,7 @@ final class RedisSession {
         return known.equals(loginOf(known.user)) ? Caller.of(known.user) : Caller.ANONYMOUS;
     }
 
-    /// Returns the login that is valid for a user now. Any thread.
+    /// Returns the login that matches the user's current password. Thread-safe.
     Login loginOf(String user) {
         return new Login(user, auth().user(user) instanceof User found ? found.passwordRevision() : -1);
     }
@@ -92,7 +93,7 @@ final class RedisSession {
         transaction.reset();
     }
 
-    /// Returns about how much memory the transaction and the subscriptions take.
+    /// Returns the approximate memory that the transaction and the subscriptions use.
     long heldBytes() {
         return transaction.sizeBytes() + subscriptions.sizeBytes();
     }
@@ -128,15 +129,15 @@ final class RedisSession {
         return bytes;
     }
 
-    /// Returns about how large the operation of a command is.
+    /// Returns the approximate size of the operation that this command will become.
     long plannedBytes(RedisWords words) {
         return sizeOf(words)
                 + (long) WORD_BYTES * 2 * rights.ranges().size()
                 + (words.name().equals("exec") ? transaction.sizeBytes() : 0);
     }
 
-    /// Returns whether a command must wait for the replies to all earlier ones, and later ones for
-    /// its reply.
+    /// Returns whether a command must run alone: it waits for the replies to all earlier commands,
+    /// and later commands wait for its reply.
     static boolean needsOwnGroup(RedisWords words) {
         return MemberCommand.find(words.name()) instanceof MemberCommand command
                 ? !command.isOfTransaction()
@@ -187,7 +188,7 @@ final class RedisSession {
         };
     }
 
-    /// Ends a command that waits for an element of a list.
+    /// Cancels a `BLPOP` or `BRPOP` that is still waiting.
     void stopWaiting() {
         if (lastPop != null) {
             lastPop.abandon();
@@ -196,7 +197,8 @@ final class RedisSession {
 
     private void check(RedisWords words, String label, @Nullable MemberCommand own) {
         if (label.equals("post") || label.equals("host:")) {
-            // A web page can make a browser send HTTP to this port, with commands in the body.
+            // This is an HTTP request. A web page can make a browser send one to this port, with commands in its
+            // body.
             connection.closeAfterReplies();
         }
         RedisCommand stored = own == null ? RedisCommands.of(words) : null;

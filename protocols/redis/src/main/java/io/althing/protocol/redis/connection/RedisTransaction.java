@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// `MULTI`, `EXEC`, `DISCARD` and `WATCH` of one connection. The commands of a transaction become
-/// one operation.
+/// Executes `MULTI`, `EXEC`, `DISCARD` and `WATCH` for one connection. The queued commands of a
+/// transaction become one atomic operation.
 final class RedisTransaction {
     private static final RedisReply QUEUED = new RedisReply.Status("QUEUED");
 
@@ -23,7 +23,8 @@ final class RedisTransaction {
     private boolean isOpen;
     private boolean isSpoilt;
 
-    /// A client that ignores a failed `WATCH` must not get an `EXEC` without the condition.
+    /// Whether a `WATCH` has failed. The next `EXEC` is then aborted, so that it cannot run without
+    /// the condition if the client ignored the error.
     private boolean isWatchLost;
 
     RedisTransaction(RedisSession session) {
@@ -50,7 +51,7 @@ final class RedisTransaction {
         }
     }
 
-    /// A command was refused. If a transaction is open, its `EXEC` will fail.
+    /// Records that a command was rejected. If a transaction is open, its `EXEC` will fail.
     void spoil() {
         isSpoilt = isOpen;
     }
@@ -76,7 +77,8 @@ final class RedisTransaction {
         boolean wasLost = isWatchLost;
         isWatchLost = true;
         count(words);
-        // The read also removes those of the keys that have expired, which would count as a change later.
+        // Read the keys to get the revision. This also deletes expired keys, whose later deletion would count as a
+        // change.
         var exists = new ArrayList<>(words.words());
         exists.set(0, Bytes.utf8("exists"));
         int database = session.database;

@@ -29,12 +29,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// What tools and health indicators ask about the server.
+/// Executes the commands with which tools and health checks inspect the server: `INFO`, `CONFIG`,
+/// `COMMAND` and `WAIT`.
 record ServerCommands(RedisSession session) {
-    /// Clients choose their commands by it.
+    /// The Redis version that this server reports. Clients use it to decide which commands they can
+    /// send.
     static final String VERSION = "7.2.4";
 
-    /// What the cluster does, in the words of Redis' configuration.
+    /// The values that `CONFIG GET` returns. They describe the cluster's behaviour in terms of
+    /// Redis' settings.
     private static final SortedMap<String, String> CONFIGURATION = new TreeMap<>(Map.of(
             "appendonly", "yes",
             "appendfsync", "always",
@@ -63,7 +66,7 @@ record ServerCommands(RedisSession session) {
                 .collect(Collectors.joining("\r\n")));
     }
 
-    /// Returns for each section its name and then its lines.
+    /// Returns the sections of `INFO`. Each list has the section's name, followed by its lines.
     private List<List<String>> sections() {
         RedisEnvironment environment = session.environment;
         Member member = environment.context.member();
@@ -85,7 +88,7 @@ record ServerCommands(RedisSession session) {
                         "total_commands_processed:" + environment.commands.sum(),
                         "pubsub_channels:" + environment.hub.channelCount(),
                         "pubsub_patterns:" + environment.hub.patternCount()),
-                // A client that saw replicas would wait for them after each lock.
+                // Report no replicas, because a client that sees replicas waits for them after each lock.
                 List.of("Replication", "role:master", "connected_slaves:0"),
                 List.of("Cluster", "cluster_enabled:0"),
                 Stream.concat(Stream.of("Keyspace"), databases()).toList());
@@ -101,7 +104,8 @@ record ServerCommands(RedisSession session) {
                 });
     }
 
-    /// Executes `WAIT`: each write that has a reply is on so many other members' disks at least.
+    /// Executes `WAIT` without waiting. It returns the number of other members that are guaranteed
+    /// to have every acknowledged write on disk.
     RedisReply replicas(RedisWords words) {
         words.integer(1);
         words.integer(2, 0, "ERR timeout is not an integer or out of range");

@@ -1,4 +1,5 @@
-/// Executes the commands of a connection in order.
+/// Handles the connections of Redis' clients, and executes the commands of each connection in
+/// order.
 @NullMarked
 package io.althing.protocol.redis.connection;
 

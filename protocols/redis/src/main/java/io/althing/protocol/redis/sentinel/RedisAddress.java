@@ -6,11 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Where clients reach Redis' protocol of a member.
+/// The address at which Redis clients reach the named member.
 public record RedisAddress(String member, String host, int port) {
     private static final Pattern FORM = Pattern.compile("([^=]+)=(?:([\\w.-]+)|\\[([\\p{XDigit}:.]+)]):(\\d{1,5})");
 
-    /// @param value `NAME=host:port`, separated by commas
+    /// Parses a comma-separated list of `NAME=host:port`. An empty string gives an empty list.
     public static List<RedisAddress> parseAll(String value) {
         return value.isEmpty()
                 ? List.of()

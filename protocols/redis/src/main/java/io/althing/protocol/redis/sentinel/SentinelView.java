@@ -19,9 +19,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster as Redis with Sentinels: each member is a Sentinel, the leader is the master, and
-/// there are no replicas. Any member could serve as the master, but clients expect that all
-/// Sentinels name the same one. Any thread.
+/// Presents the cluster as a Redis deployment with Sentinels. Each member is a Sentinel, the leader
+/// is the master, and there are no replicas. Any member could serve as the master, but clients
+/// expect all Sentinels to name the same one. Thread-safe.
 public final class SentinelView {
     public static final Bytes SWITCH_CHANNEL = Bytes.utf8("+switch-master");
 
@@ -30,10 +30,12 @@ public final class SentinelView {
     private final List<String> masterNames;
     private final List<RedisAddress> advertised;
 
-    /// The port of the other members if they are not advertised.
+    /// The port on which clients connect to this member. If no addresses are advertised, the other
+    /// members are assumed to use it too.
     private volatile int ownPort;
 
-    /// The last one that was known. Written under the lock of this.
+    /// The last known master, or null if none was known yet. Written only while holding the lock on
+    /// `this`.
     private volatile @Nullable RedisAddress master;
 
     public SentinelView(Member member, ChannelHub hub, List<String> masterNames, List<RedisAddress> advertised) {
@@ -43,24 +45,24 @@ public final class SentinelView {
         this.advertised = advertised;
     }
 
-    /// Returns whether clients of Sentinels subscribe to a channel for news of failures. They do so
-    /// for some that stay silent here.
+    /// Returns whether this is one of the channels on which Sentinels announce failovers. Clients
+    /// subscribe to all of them, but only `+switch-master` gets messages here.
     public static boolean isNewsChannel(Bytes channel) {
         return List.of("+switch-master", "+replica-reconf-done", "+slave-reconf-done")
                 .contains(channel.toString());
     }
 
-    /// A client has connected to this port.
+    /// Records the local port on which a client has connected.
     public void connectedAt(int port) {
         ownPort = port;
     }
 
-    /// Returns whether this member has not heard of a leader for longer than an election takes.
+    /// Returns whether this member has had no contact with a leader for three election timeouts.
     public boolean isCutOff() {
         return member.sinceLeaderContact().toMillis() > 3 * member.status().electionTimeoutMillis();
     }
 
-    /// Looks who leads, and tells the subscribers if that has changed.
+    /// Determines the current master, and notifies the subscribers if it has changed.
     public void update() {
         long leader = member.status().leaderId();
         if (leader == 0 || ownPort == 0) {
@@ -70,7 +72,7 @@ public final class SentinelView {
         if (address != null) {
             switchTo(address);
         } else if (!advertised.isEmpty()) {
-            // The leader does not serve this protocol.
+            // The leader has no advertised address for this protocol, so name the first live member that has one.
             member.health(health -> {
                 if (health.leaderId() != 0 && first(health::isAlive) instanceof RedisAddress alive) {
                     switchTo(alive);

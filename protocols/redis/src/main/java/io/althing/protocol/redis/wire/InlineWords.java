@@ -6,11 +6,14 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// Splits a command that was typed as a line, with Redis' rules for quotes.
+/// Splits an inline command, which is a plain line of text, into words. It follows Redis' rules for
+/// quotes.
 final class InlineWords {
     private InlineWords() {}
 
-    /// @param line has one character for each byte, and ends with a line feed
+    /// Returns the words of a line.
+    ///
+    /// @param line the line, with one character for each byte, ending in a line feed
     static List<Bytes> split(String line) {
         var words = new ArrayList<Bytes>();
         for (int at = 0; at < line.length(); at++) {
@@ -35,7 +38,8 @@ final class InlineWords {
         return " \t\r\n".indexOf(character) >= 0;
     }
 
-    /// Returns the position after the closing quote.
+    /// Appends the unescaped content of a quoted string to the word, and returns the position after
+    /// the closing quote.
     private static int readQuoted(String line, int start, char quote, StringBuilder word) {
         for (int at = start; at < line.length() - 1; at++) {
             char next = line.charAt(at);

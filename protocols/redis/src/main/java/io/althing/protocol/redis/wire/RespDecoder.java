@@ -12,12 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads commands: arrays of bulk strings, or lines of words. It passes on [RedisWords], and at
-/// most one [Malformed], after which it drops all input.
+/// Decodes commands, which are either arrays of bulk strings or inline lines of words. It emits a
+/// [RedisWords] for each command. On invalid input it emits one [Malformed], and then discards all
+/// further input.
 ///
-/// A command stays in the buffer until it is complete, where the server counts its memory.
+/// An incomplete command stays in the input buffer, where the server counts its memory.
 public final class RespDecoder extends ByteToMessageDecoder {
-    /// A string of the greatest size fits, with its key.
+    /// The maximum size of a command. It has room for a string of the maximum size, and for its
+    /// key.
     @Limit(
             of = "command, or all commands of a transaction",
             unit = Limit.Unit.BYTES,
@@ -29,15 +31,15 @@ public final class RespDecoder extends ByteToMessageDecoder {
 
     private static final int HEADER_BYTES_MAX = 24;
 
-    /// `$0`, and two line ends.
+    /// The size of an empty word on the wire: `$0` and two CRLFs.
     private static final int WORD_BYTES_MIN = 6;
 
-    /// Input that is no command.
+    /// Signals input that is not a valid command, and carries the error reply.
     public record Malformed(RedisReply reply) {}
 
     private boolean isBroken;
 
-    /// How much of the next command has been checked, from the reader index.
+    /// How many bytes of the next command have already been checked, counted from the reader index.
     private int checkedBytes;
 
     private long missingWords;
@@ -79,7 +81,8 @@ public final class RespDecoder extends ByteToMessageDecoder {
         return InlineWords.split(line);
     }
 
-    /// Returns no words if the array is empty or not complete.
+    /// Reads a command in array form. Returns an empty list if the array is empty or has not
+    /// arrived completely.
     private List<Bytes> readArray(ByteBuf in) {
         int start = in.readerIndex();
         while (checkedBytes == 0 || missingWords > 0) {
@@ -140,7 +143,8 @@ public final class RespDecoder extends ByteToMessageDecoder {
         return type == '*' ? "invalid multibulk length" : "invalid bulk length";
     }
 
-    /// Returns the position after the line of a length; -1 if it is not complete.
+    /// Returns the position after a header line such as `$5`, or -1 if the line has not arrived
+    /// completely.
     private static int afterHeader(ByteBuf in, int at) {
         int end = in.indexOf(at, Math.min(in.writerIndex(), at + HEADER_BYTES_MAX), (byte) '\n');
         if (end < 0 && in.writerIndex() - at >= HEADER_BYTES_MAX) {
@@ -149,7 +153,8 @@ public final class RespDecoder extends ByteToMessageDecoder {
         return end < 0 ? -1 : end + 1;
     }
 
-    /// A number that is too large for a command is returned as some such number.
+    /// Parses the number in a header line. Its magnitude is capped at [Integer#MAX_VALUE], so it
+    /// cannot overflow.
     private static long numberOf(ByteBuf in, int at, int next) {
         boolean isNegative = in.getByte(at + 1) == '-';
         int first = at + (isNegative ? 2 : 1);

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Writes replies in one version of the protocol.
+/// Encodes replies into a buffer, in either RESP2 or RESP3.
 public record RespEncoder(ByteBuf out, boolean isResp3) {
     private static final int CRLF = '\r' << 8 | '\n';
 
@@ -31,7 +31,8 @@ public record RespEncoder(ByteBuf out, boolean isResp3) {
         }
     }
 
-    /// Writes what the client has not asked for, such as a message.
+    /// Writes a push message, which is data that the client has not requested, such as a published
+    /// message.
     public void push(List<RedisReply> elements) {
         aggregate('>', elements.size(), elements);
     }
@@ -62,7 +63,8 @@ public record RespEncoder(ByteBuf out, boolean isResp3) {
         out.writeShort(CRLF);
     }
 
-    /// Errors quote what clients have sent, which must not end the line.
+    /// Replaces line breaks by spaces. Error texts quote input from clients, which must not be able
+    /// to end the line early.
     private static String oneLine(String text) {
         return text.replace('\r', ' ').replace('\n', ' ');
     }

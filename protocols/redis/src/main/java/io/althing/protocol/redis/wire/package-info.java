@@ -1,4 +1,4 @@
-/// Redis' serialization protocol, RESP2 and RESP3.
+/// Decodes commands and encodes replies in Redis' serialization protocol, RESP2 and RESP3.
 @NullMarked
 package io.althing.protocol.redis.wire;
 

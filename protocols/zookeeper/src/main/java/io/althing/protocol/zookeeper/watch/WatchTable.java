@@ -230,7 +230,7 @@ public final class WatchTable {
     }
 
     /// Returns statistics on how many connections an event of this type was fired for. Events that
-    /// nobody watched are not counted.
+    /// no client watched are not counted.
     ///
     /// @param type an event type defined in [WatchNotification]
     public LongSummaryStatistics fired(int type) {
