@@ -66,8 +66,9 @@ import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
-/// etcdserverpb.Auth. Changes are log entries, reads are linearizable. Passwords are hashed here,
-/// so that only hashes reach the log.
+/// Implements the gRPC service `etcdserverpb.Auth`, which manages users, roles and logins. Changes
+/// are log entries, and reads are linearizable. Passwords are hashed here, so that only hashes
+/// reach the log.
 final class AuthService extends AuthGrpc.AuthImplBase {
     private static final int KEY_BYTES = 32;
 
@@ -84,7 +85,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         this.tokenProvider = tokenProvider;
     }
 
-    /// The generated base lacks AuthStatus.
+    /// Returns the service with the method `AuthStatus` added, which the generated base class
+    /// lacks.
     ServerServiceDefinition definition() {
         return NewerMethods.unary(bindService(), "AuthStatus", this::authStatus);
     }
@@ -128,11 +130,13 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                 member, call, store -> NewerFields.authStatus(responses.header(store.revision()), store.auth()));
     }
 
-    /// Compares the password on this member, with the users that were committed before the call.
+    /// Checks a password and issues a token. The check runs on this member, after it has applied
+    /// all changes that were committed before the call.
     @Override
     public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> call) {
         String address = AuthenticationInterceptor.clientAddress();
-        // The request may be padded, so it is not kept.
+        // Copy the two fields instead of keeping the request while the call waits. A client may have padded the
+        // request.
         String name = request.getName();
         String password = request.getPassword();
         UnaryResponses.whenLinearizable(member, call, store -> authenticate(store, address, name, password, call));
@@ -220,7 +224,10 @@ final class AuthService extends AuthGrpc.AuthImplBase {
         });
     }
 
-    /// @param clientHash the bcrypt hash if the client sent one, else empty
+    /// Writes a change that contains a password hash. The password is hashed first, unless the
+    /// client sent a hash.
+    ///
+    /// @param clientHash the bcrypt hash that the client sent, or an empty string if it sent none
     private <A> void withHash(
             StreamObserver<A> call,
             String password,
@@ -380,7 +387,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                         .build());
     }
 
-    /// Called before a request is validated, so that only root sees validation errors.
+    /// Throws unless the caller has the role root. Call this before validating a request, so that
+    /// only root sees validation errors.
     private void requireRoot() {
         RequestErrors.throwIfFailed(member.store().authorizer().checkRoot(AuthenticationInterceptor.currentCaller()));
     }

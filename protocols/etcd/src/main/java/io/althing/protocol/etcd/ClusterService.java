@@ -29,7 +29,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// etcdserverpb.Cluster: lists and changes members. As in etcd, its headers have no revision.
+/// Implements the gRPC service `etcdserverpb.Cluster`, which lists and changes members. As in etcd,
+/// its response headers have no revision.
 final class ClusterService extends ClusterGrpc.ClusterImplBase {
     private final Member member;
     private final EtcdOptions options;
@@ -61,8 +62,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .build();
     }
 
-    /// The response repeats the requested `isLearner`: a new voter is not reported as a learner,
-    /// although it is one until it has caught up.
+    /// Adds a member. The response reports `isLearner` as it was requested, although even a new
+    /// voter is a learner until it has caught up.
     @Override
     public void memberAdd(MemberAddRequest request, StreamObserver<MemberAddResponse> call) {
         UnaryResponses.checked(call, () -> {
@@ -144,8 +145,9 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .toList();
     }
 
-    /// Whether a member was added as a voter and has never started. etcd's clients expect such a
-    /// member to be listed as a voter. After its first start, the list shows its actual state.
+    /// Returns whether a member was added as a voter and has never started. etcd's clients expect
+    /// such a member to be listed as a voter. After its first start, the list shows its actual
+    /// state.
     private boolean isExpectedVoter(long id) {
         MemberRecord record = member.store().membership().member(id);
         return record != null

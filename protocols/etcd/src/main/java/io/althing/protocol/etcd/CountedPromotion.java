@@ -5,7 +5,8 @@ import io.althing.platform.error.RequestErrors;
 import io.etcd.jetcd.api.MemberPromoteResponse;
 import io.grpc.stub.StreamObserver;
 
-/// Counts promotions of learners by their result.
+/// Wraps the response stream of a `MemberPromote` call, and counts successes and failures in the
+/// metrics.
 record CountedPromotion(StreamObserver<MemberPromoteResponse> call, NodeMetrics metrics)
         implements StreamObserver<MemberPromoteResponse> {
     @Override

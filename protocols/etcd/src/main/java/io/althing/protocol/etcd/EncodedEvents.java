@@ -7,8 +7,8 @@ import io.etcd.jetcd.api.Event.EventType;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes events as messages. Watchers of the same key need the same event at about the same
-/// time, so the messages of small events are cached. Thread-safe.
+/// Converts events of the store into etcd's protobuf messages. Watchers of the same key need the
+/// same event at about the same time, so the messages of small events are cached. Thread-safe.
 final class EncodedEvents {
     private static final int SLOTS = 1 << 10;
 
@@ -25,7 +25,7 @@ final class EncodedEvents {
         }
         int slot = slot(event);
         Encoded cached = slots.get(slot);
-        // Watchers usually share the event object, so that this compares only references.
+        // Watchers usually share the same event object, so equals() mostly compares only references.
         if (cached == null || !cached.event.equals(event)) {
             cached = new Encoded(event, encode(event));
             slots.set(slot, cached);

@@ -31,7 +31,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Optional;
 
-/// etcdserverpb.Lease.
+/// Implements the gRPC service `etcdserverpb.Lease`, which grants, renews, revokes and lists
+/// leases.
 public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
     private final Member member;
     private final EtcdResponses responses;
@@ -117,7 +118,8 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
                         .setGrantedTTL(life.get().grantedSeconds());
     }
 
-    /// Reads the keys from this member, once it has caught up. Only the time comes from the leader.
+    /// Adds the lease's keys to the response and sends it. The keys come from a linearizable read
+    /// on this member. Only the remaining time comes from the leader.
     private void addKeys(
             Caller caller,
             long id,
@@ -132,12 +134,14 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
         });
     }
 
-    /// The generated base lacks LeaseLeases.
+    /// Returns the service with the method `LeaseLeases` added, which the generated base class
+    /// lacks.
     ServerServiceDefinition definition() {
         return NewerMethods.unary(bindService(), "LeaseLeases", (request, call) -> leases(call));
     }
 
-    /// Does not run on the thread of the call, because there can be very many leases.
+    /// Lists the leases. The list is not built on the call's thread, because there can be very many
+    /// leases.
     private void leases(StreamObserver<Empty> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         UnaryResponses.respondLinearizable(member, call, store -> {

@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Which checks apply to the methods of etcd's services and of gRPC's health service.
+/// Declares which checks apply to each method of etcd's services and of gRPC's health service, such
+/// as the required access and auditing.
 final class EtcdMethodPolicy implements GrpcMethodPolicy {
     private static final String AUTHENTICATE = "etcdserverpb.Auth/Authenticate";
     private static final String WATCH = "etcdserverpb.Watch/Watch";
@@ -92,7 +93,8 @@ final class EtcdMethodPolicy implements GrpcMethodPolicy {
         Stream.of(methods.split(" ", -1)).forEach(method -> all.put(service + "/" + method, access));
     }
 
-    /// etcd's services use clients' keys only.
+    /// Always returns true, because etcd's services use only the key-value store and no state
+    /// machine module.
     @Override
     public boolean isAllowedBeforeModules(String method) {
         return true;
@@ -161,7 +163,8 @@ final class EtcdMethodPolicy implements GrpcMethodPolicy {
         };
     }
 
-    /// Returns the first key that a transaction would write, else the first that it reads.
+    /// Returns one key that represents a transaction: the first key that it puts on success, or
+    /// else the first key that it compares or reads.
     private static RequestKey keyOf(TxnRequest transaction) {
         for (RequestOp operation : transaction.getSuccessList()) {
             if (operation.hasRequestPut()) {

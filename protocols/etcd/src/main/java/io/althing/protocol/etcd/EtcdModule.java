@@ -9,7 +9,8 @@ import io.althing.platform.settings.ProtocolSettings;
 import java.time.Duration;
 import java.util.List;
 
-/// The etcd v3 API. Its settings have etcd's names.
+/// Declares the settings of the etcd v3 API, which have the same names as in etcd, and starts the
+/// API.
 public final class EtcdModule implements ProtocolModule {
     public static final ProtocolSetting<Integer> MAX_TXN_OPS =
             ProtocolSetting.number("max-txn-ops", 128, 1, 1_000_000, "most operations in a transaction");

@@ -2,14 +2,15 @@ package io.althing.protocol.etcd;
 
 import java.time.Duration;
 
-/// Settings of etcd's API.
+/// The settings of the etcd API.
 ///
-/// @param version what Status reports; clients parse it
-/// @param requestMaxBytes a longer request is refused
-/// @param txnOperationsMax most compares, and most operations of each branch of a transaction
-/// @param learnersMax most learners that a client can add
-/// @param progressInterval time between progress notifications of silent watches
-/// @param quotaBytes what Status reports; 0 for none
+/// @param version the etcd version that `Status` reports, which clients parse
+/// @param requestMaxBytes the maximum size of a request
+/// @param txnOperationsMax the most compares in a transaction, and the most operations in each of
+///     its branches
+/// @param learnersMax the most learners that clients can add
+/// @param progressInterval the time between progress notifications for watches without events
+/// @param quotaBytes the storage quota that `Status` reports, or 0 for none
 public record EtcdOptions(
         String version,
         int requestMaxBytes,

@@ -18,14 +18,16 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 
-/// The etcd v3 API over one member, and gRPC's health service.
+/// The running etcd v3 API of one member. It assembles etcd's gRPC services, their JSON routes, and
+/// gRPC's health service.
 public final class EtcdProtocol implements Protocol {
     private final ProtocolContext context;
     private final EtcdOptions options;
     private final SnapshotService snapshots;
     private final HealthStatusManager health = new HealthStatusManager();
 
-    /// @param temporary a directory for snapshots while they are sent; its content is deleted
+    /// @param temporary the directory that holds snapshots while they are sent. Old snapshot files
+    ///     in it are deleted
     public EtcdProtocol(ProtocolContext context, EtcdOptions options, Path temporary) {
         this.context = context;
         this.options = options;

@@ -13,12 +13,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Serves one watch call.
+/// Serves one `Watch` call, which can carry many watchers.
 ///
-/// Requests, new events and timers are queued as actions. A run on the executor processes them and
-/// lets the watchers send. Runs of one stream never overlap and are short, so that many streams
-/// share few threads. The next request is read only when the call can take responses: a client
-/// that does not read its responses costs no memory.
+/// Requests, new events and timers are queued as actions. A *run* is one task on the executor,
+/// which executes the queued actions and lets the watchers send their events. The runs of a stream
+/// are short and never overlap, so that many streams can share a few threads.
+///
+/// The next request is read only when the call is ready for more responses. So responses do not
+/// pile up for a client that does not read them.
 final class EtcdWatchStream implements StreamObserver<WatchRequest>, StreamWatchers.WatchOutput {
     private static final System.Logger LOG = System.getLogger(EtcdWatchStream.class.getName());
 
@@ -28,16 +30,18 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, StreamWatch
     private final StreamWatchers watchers;
     private final ConcurrentLinkedQueue<Runnable> queue = new ConcurrentLinkedQueue<>();
 
-    /// Actions that no finished run has covered. Above 0, a run is scheduled or in progress.
+    /// The number of queued actions that no finished run has handled yet. While it is above 0, a
+    /// run is scheduled or in progress.
     private final AtomicInteger pending = new AtomicInteger();
 
-    // Used only within a run.
+    // The following fields are used only within a run.
     private List<WatchResponse> unsent = new ArrayList<>();
     private int unsentBytes;
     private boolean isNextRequestDue;
     private boolean isOver;
 
-    /// @param joinedBytes responses are sent together up to this size; 0 sends each by itself
+    /// @param joinedBytes responses are batched until they reach this size; with 0, each is sent
+    ///     separately
     EtcdWatchStream(
             ServerCallStreamObserver<List<WatchResponse>> out,
             int joinedBytes,
@@ -59,7 +63,8 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, StreamWatch
         enqueue(() -> handle(request));
     }
 
-    /// The client sends no more requests. It still receives events until it cancels the call.
+    /// Does nothing. A client that has stopped sending requests still receives events until it
+    /// cancels the call.
     @Override
     public void onCompleted() {}
 
@@ -76,7 +81,8 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest>, StreamWatch
         }
     }
 
-    /// Also called on the thread that applies log entries, so a stopped executor must not throw.
+    /// Schedules a run. It does not throw if the executor has stopped, because the thread that
+    /// applies log entries also calls it.
     private void schedule() {
         try {
             executor.execute(this::run);

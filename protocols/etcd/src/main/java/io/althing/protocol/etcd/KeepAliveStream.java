@@ -17,10 +17,11 @@ import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/// One stream of lease renewals.
+/// Serves one `LeaseKeepAlive` stream, on which a client renews its leases.
 ///
-/// Processes a bounded number of requests at a time, and reads no more while the client does not
-/// read the responses. Results arrive on other threads; the lock of `this` guards all fields.
+/// It processes a bounded number of requests at a time, and stops reading requests while the client
+/// does not read the responses. Results arrive on other threads, so the lock of `this` guards all
+/// mutable fields.
 final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private static final int IN_PROGRESS_MAX = 64;
 
@@ -32,7 +33,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     @GuardedBy("this")
     private int inProgress;
 
-    /// Finished requests that are not replaced by new ones yet.
+    /// The number of finished requests for which no further request has been asked from gRPC yet.
     @GuardedBy("this")
     private int finished;
 

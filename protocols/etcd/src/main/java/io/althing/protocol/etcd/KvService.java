@@ -46,7 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// etcdserverpb.KV.
+/// Implements the gRPC service `etcdserverpb.KV`: reads, writes, transactions and compaction.
 final class KvService extends KVGrpc.KVImplBase {
     private static final long COMPACTION_POLL_MILLIS = 20;
 
@@ -64,7 +64,8 @@ final class KvService extends KVGrpc.KVImplBase {
         this.budget = budget;
     }
 
-    /// The generated base lacks RangeStream.
+    /// Returns the service with the method `RangeStream` added, which the generated base class
+    /// lacks.
     ServerServiceDefinition definition() {
         return NewerMethods.serverStreaming(
                 bindService(),
@@ -104,7 +105,8 @@ final class KvService extends KVGrpc.KVImplBase {
             if (query.isFiltered()) {
                 throw EtcdErrors.cannotStreamFiltered();
             }
-            // To sort by another target, the whole range must be read before the first pair is sent.
+            // Respond with one message: counting, or sorting by anything but the key, must read the whole range
+            // first.
             if (query.countOnly() || query.target() != Target.KEY) {
                 var reply = UnaryResponses.respondWith(
                         call, CommandResult.Range.class, result -> RangeStream.message(responses.range(result)));
@@ -170,8 +172,8 @@ final class KvService extends KVGrpc.KVImplBase {
         });
     }
 
-    /// Executes a command whose response can contain pairs. Memory for them is reserved first,
-    /// because a command cannot be refused after it was proposed.
+    /// Executes a command whose response can contain key-value pairs. Memory for the response is
+    /// reserved first, because a command cannot be rejected after it was proposed.
     private <R extends CommandResult, A extends MessageLite> void write(
             Command command, StreamObserver<A> call, Class<R> type, Function<R, A> response) {
         ResponseBudget.Reservation reservation = budget.open(call);
@@ -194,7 +196,9 @@ final class KvService extends KVGrpc.KVImplBase {
                 }));
     }
 
-    /// A transaction that only compares is not serializable: its result must not be stale.
+    /// Returns whether a read-only transaction may read this member's possibly stale state. This
+    /// requires that it has reads, and that all of them are serializable. A transaction that only
+    /// compares must not be stale.
     private static boolean isSerializable(TxnRequest request) {
         return request.getSuccessCount() + request.getFailureCount() > 0
                 && areSerializable(request.getSuccessList())
@@ -226,7 +230,8 @@ final class KvService extends KVGrpc.KVImplBase {
                 }));
     }
 
-    /// Responds once this member has removed the compacted versions, unless the client gives up.
+    /// Responds once this member has removed the compacted versions, unless the client cancels the
+    /// call first.
     private void respondAfterRemoval(ServerCallStreamObserver<CompactionResponse> call, CompactionResponse response) {
         try {
             if (member.store().isCompactionDone()) {

@@ -49,7 +49,8 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// etcdserverpb.Maintenance: status, alarms, hashes, snapshots, defragmentation, leader transfer.
+/// Implements the gRPC service `etcdserverpb.Maintenance`: status, alarms, hashes, snapshots,
+/// defragmentation and leader transfer.
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private static final long COMPACTION_WAIT_NANOS = 5_000_000_000L;
     private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})(?:\\.\\d{1,4})?");
@@ -102,19 +103,19 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             response.addErrors("etcdserver: no leader");
         }
         for (MemberAlarm alarm : member.store().alarms()) {
-            // etcd's texts have this space at the end.
+            // The trailing space is intended: etcd's text has it too.
             response.addErrors("memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + name(alarm) + " ");
         }
         return NewerFields.status(response, options.quotaBytes());
     }
 
-    /// The generated base lacks Downgrade.
+    /// Returns the service with the method `Downgrade` added, which the generated base class lacks.
     ServerServiceDefinition definition() {
         return NewerMethods.unary(bindService(), "Downgrade", this::downgrade);
     }
 
-    /// Records an action that is no log entry itself. The action is executed even if it cannot be
-    /// recorded, for example while there is no leader.
+    /// Writes an audit record for an action that has no log entry of its own. The action goes ahead
+    /// even if the record cannot be written, for example while there is no leader.
     private void audit(String action, String subject) {
         Caller caller = AuthenticationInterceptor.currentCaller();
         if (caller.origin() != null) {
@@ -127,7 +128,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         RequestErrors.throwIfFailed(member.store().authorizer().checkRoot(AuthenticationInterceptor.currentCaller()));
     }
 
-    /// The storage engine reclaims space by itself. This call makes it do so at once.
+    /// Makes the storage engine reclaim free space now. The engine also does this by itself over
+    /// time.
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> call) {
         UnaryResponses.checked(call, () -> {
@@ -214,7 +216,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         });
     }
 
-    /// Only the leader accepts this call. It responds once the target leads.
+    /// Transfers the leadership, and responds once the target is the leader. Only the current
+    /// leader accepts this call.
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> call) {
         UnaryResponses.checked(call, () -> {
@@ -238,7 +241,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         });
     }
 
-    /// Downgrades are not supported. The errors are those of an etcd that cannot downgrade.
+    /// Rejects every request, because downgrades are not supported. The errors are those of an etcd
+    /// server that cannot downgrade.
     private void downgrade(Empty request, StreamObserver<Empty> call) {
         UnaryResponses.checked(call, () -> {
             requireRoot();
@@ -298,8 +302,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                         call, CommandResult.Alarms.class, result -> alarms(result.revision(), result.memberAlarms())));
     }
 
-    /// Althing has more kinds of alarms than etcd's API. Clients can clear all of them, but can
-    /// raise only those of etcd.
+    /// Returns the alarm that a request refers to. Althing has more kinds of alarms than etcd's
+    /// API. Clients can clear all kinds, but can raise only etcd's kinds.
     private MemberAlarm requestedAlarm(AlarmRequest request) {
         boolean isSpace = request.getAlarmValue() == AlarmType.NOSPACE_VALUE;
         MemberAlarm etcdAlarm =

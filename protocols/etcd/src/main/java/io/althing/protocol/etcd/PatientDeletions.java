@@ -5,14 +5,16 @@ import io.etcd.jetcd.api.KVGrpc;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 
-/// Lets the response to a deletion wait longer for its user's rate, where another request would be refused.
-/// `etcdctl lock` and Go's `concurrency.Mutex` unlock by deleting their key, and do not try again.
+/// Marks `DeleteRange` calls as blocking, so that they wait longer for the user's rate limit
+/// instead of being rejected. `etcdctl lock` and Go's `concurrency.Mutex` unlock by deleting their
+/// key, and do not retry.
 final class PatientDeletions {
     private static final String DELETE = KVGrpc.getDeleteRangeMethod().getFullMethodName();
 
     private PatientDeletions() {}
 
-    /// Returns the service with this in front of its deletions. Other methods do not pass it.
+    /// Returns a copy of the service in which `DeleteRange` is marked as blocking. Other methods
+    /// are unchanged.
     static ServerServiceDefinition install(ServerServiceDefinition service) {
         var result = ServerServiceDefinition.builder(service.getServiceDescriptor());
         for (var method : service.getMethods()) {

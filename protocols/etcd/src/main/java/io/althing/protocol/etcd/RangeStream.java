@@ -17,14 +17,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Sends a range in pages that all show the same revision. The next page is read when the call can
-/// take it.
+/// Streams a range of keys in pages, all of which are read at the same revision. The next page is
+/// read only when the call is ready to send it.
 ///
-/// Between two pages only the revision and the last key are kept, so that a slow client costs the
-/// memory of one page at most. If the revision is compacted in the meantime, the call fails.
+/// Between two pages only the revision and the last key are kept, so a slow client uses the memory
+/// of one page at most. If the revision is compacted in the meantime, the call fails.
 final class RangeStream {
-    /// With the largest possible value on top, a message is still well below the default limit of
-    /// gRPC clients.
+    /// The target size of a page. Even if a value of the maximum size is added, the message stays
+    /// well below the default limit of gRPC clients.
     private static final long PAGE_BYTES = 512 << 10;
 
     private static final long PAGE_PAIRS = 4_096;
@@ -36,14 +36,15 @@ final class RangeStream {
     private final ResponseBudget.Reservation reservation;
     private final ServerCallStreamObserver<ResponseOp> out;
 
-    /// Set while a page is read and sent. Guards the fields below.
+    /// True while a page is being read and sent. It acts as a lock for the fields below.
     private final AtomicBoolean isReading = new AtomicBoolean(true);
 
     private Bytes from;
     private long sent;
     private CommandResult.Range first = new CommandResult.Range(0, List.of(), RangePageQuery.NOT_COUNTED, false);
 
-    /// Must be called while gRPC invokes the service: handlers cannot be set later.
+    /// Creates the stream. Call this while gRPC invokes the service method, because handlers cannot
+    /// be set later.
     RangeStream(
             Member member,
             Caller caller,
@@ -61,16 +62,16 @@ final class RangeStream {
         out.setOnReadyHandler(this::readNext);
     }
 
-    /// Sends the current state of this member.
+    /// Starts sending pages, which are read from this member's state.
     void begin() {
         isReading.set(false);
         readNext();
     }
 
-    /// Reads the next page, unless one is being read or the call cannot take it yet.
+    /// Reads the next page, unless a page is already being read or the call is not ready for more.
     private void readNext() {
         if (out.isReady() && isReading.compareAndSet(false, true)) {
-            // The call is ready, so the last page was sent.
+            // The call is ready, so the previous page was sent and its memory can be released.
             reservation.resize(0);
             RangePageQuery next = new RangePageQuery(
                     remaining(), revision(), query.keysOnly(), Math.min(PAGE_PAIRS, limit() - sent), PAGE_BYTES);
@@ -90,7 +91,8 @@ final class RangeStream {
         return query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
     }
 
-    /// Returns the requested revision, else that of the first page; 0 before the first page.
+    /// Returns the revision at which to read: the requested revision, or else that of the first
+    /// page. Without either, returns 0, which means the latest revision.
     private long revision() {
         return query.revision() > 0 ? query.revision() : first.revision();
     }
@@ -117,7 +119,8 @@ final class RangeStream {
         }
     }
 
-    /// Counts the keys beyond the limit: pages of an older revision come without a count.
+    /// Counts the keys beyond the client's limit, and ends the stream. This is needed when the
+    /// first page had no total count, as with an older revision.
     private void countRest(CommandResult.Range last) {
         RangeQuery remaining = RangeQuery.of(remaining()).at(revision()).counting();
         member.readLocal(
@@ -136,8 +139,8 @@ final class RangeStream {
         out.onCompleted();
     }
 
-    /// Returns a RangeStreamResponse. The generated messages lack it, but a ResponseOp with a range
-    /// has the same encoding.
+    /// Returns a message that encodes as etcd's `RangeStreamResponse`. The generated classes lack
+    /// that type, but a `ResponseOp` with a range has the same encoding.
     static ResponseOp message(RangeResponse range) {
         return ResponseOp.newBuilder().setResponseRange(range).build();
     }

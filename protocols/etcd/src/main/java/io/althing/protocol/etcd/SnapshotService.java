@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SnapshotService implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SnapshotService.class.getName());
 
-    /// Snapshots in progress. Each takes as much disk space as the data.
+    /// The most snapshots in progress at once. Each takes as much disk space as the data.
     @Limit(of = "snapshots that one member sends at the same time", beyond = "refused for now")
     private static final int OPEN_MAX = 4;
 
@@ -42,7 +42,8 @@ final class SnapshotService implements AutoCloseable {
     private final Semaphore permits = new Semaphore(OPEN_MAX);
     private final AtomicLong number = new AtomicLong();
 
-    /// @param temporary directory for the files; existing snapshot files in it are deleted
+    /// @param temporary the directory for the temporary files. Existing snapshot files in it are
+    ///     deleted
     /// @param backgroundExecutor writes the files, one after the other
     SnapshotService(Member member, Path temporary, Executor backgroundExecutor, ThreadFactory threads) {
         this.member = member;

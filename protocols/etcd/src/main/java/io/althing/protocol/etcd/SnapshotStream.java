@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Sends one snapshot as fast as its client reads it: the file in chunks, then its SHA-256. All
 /// work runs as tasks of one sequential executor.
 final class SnapshotStream {
-    /// The same as in etcd.
+    /// The size of the chunks in which the file is sent. etcd uses the same size.
     private static final int CHUNK_BYTES = 32 << 10;
 
     private final ServerCallStreamObserver<SnapshotResponse> out;
@@ -30,10 +30,11 @@ final class SnapshotStream {
     private long offset;
     private boolean isOver;
 
-    /// Must be called while gRPC invokes the service: handlers cannot be set later.
+    /// Creates the stream. Call this while gRPC invokes the service method, because handlers cannot
+    /// be set later.
     ///
-    /// @param executor runs one task after the other
-    /// @param onEnd run once at the end, whatever the outcome
+    /// @param executor runs one task at a time
+    /// @param onEnd runs once when the stream ends, whatever the outcome
     SnapshotStream(ServerCallStreamObserver<SnapshotResponse> out, Executor executor, Runnable onEnd) {
         this.out = out;
         this.executor = executor;
@@ -50,7 +51,7 @@ final class SnapshotStream {
         }
     }
 
-    /// Starts to send a complete file, and closes it at the end.
+    /// Starts sending a completely written file. The stream closes the file when it ends.
     void begin(FileChannel complete) {
         execute(() -> {
             file = complete;
@@ -132,7 +133,7 @@ final class SnapshotStream {
             try {
                 open.close();
             } catch (IOException _) {
-                // The file was only read, and is already deleted.
+                // Nothing is lost: the file was only read, and is already deleted.
             }
         }
     }

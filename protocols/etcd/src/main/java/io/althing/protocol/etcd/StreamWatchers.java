@@ -31,23 +31,26 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The watchers of one stream. Used only within runs of the stream, see [EtcdWatchStream].
+/// Creates, polls and cancels the watchers of one watch stream. Use it only within a run of its
+/// [EtcdWatchStream].
 ///
-/// Watchers are polled only while the call can take responses, so those of a slow client fall
-/// behind and catch up later. They are polled in rotation, so that a busy one cannot starve others.
+/// Watchers are polled only while the call is ready for more responses, so the watchers of a slow
+/// client fall behind and catch up later. They are polled in rotation, so that a busy watcher
+/// cannot starve the others.
 final class StreamWatchers implements AutoCloseable {
     @Limit(of = "watchers of one stream")
     private static final int WATCHERS_MAX = 100_000;
 
-    /// Limit for all streams together. Their watchers use a third of the heap at most.
+    /// The most watchers of all streams together. It is chosen so that they use at most a third of
+    /// the heap.
     private static final long ALL_WATCHERS_MAX = Runtime.getRuntime().maxMemory() / 3 / 1024;
 
     private static final int POLL_BYTES_MAX = 256 << 10;
 
-    /// Polls in one run, before other streams get the thread.
+    /// The most polls in one run. After that, other streams get the thread.
     private static final int POLLS_MAX = 64;
 
-    /// Sends the responses of the watchers.
+    /// The stream to which the watchers send their responses.
     interface WatchOutput {
         boolean isReady();
 
@@ -75,12 +78,12 @@ final class StreamWatchers implements AutoCloseable {
         @Nullable
         StoreWatcher watcher;
 
-        /// Whether it is in [#pollQueue].
+        /// Whether this watch is in [#pollQueue].
         boolean isQueued;
 
         boolean isOpen = true;
 
-        /// Whether it sent nothing since the last progress notification.
+        /// Whether this watch has sent no events in the current interval of progress notifications.
         boolean isIdle = true;
 
         Watch(long id, WatchCreateRequest request) {
@@ -95,7 +98,8 @@ final class StreamWatchers implements AutoCloseable {
 
     private final Caller caller;
 
-    /// The error of the token that the stream was opened with; null if there is none.
+    /// The error caused by the token with which the stream was opened, or null if there was no such
+    /// error.
     private final @Nullable RequestException tokenError;
 
     private final CallMemory memory = CallMemory.current();
@@ -108,7 +112,7 @@ final class StreamWatchers implements AutoCloseable {
     private final TreeMap<Long, Watch> watches = new TreeMap<>();
     private final ArrayDeque<Watch> pollQueue = new ArrayDeque<>();
     private @Nullable ScheduledFuture<?> progressTimer;
-    /// The users and roles that allow all open watchers.
+    /// The users and roles against which the permissions of the open watchers were last checked.
     private AuthState checkedAuth;
     private final Runnable endChecks;
     private long nextId;
@@ -175,7 +179,7 @@ final class StreamWatchers implements AutoCloseable {
         }
     }
 
-    /// Returns why the caller may not watch these keys; null if it may.
+    /// Returns the reason why the caller may not watch these keys, or null if the watch is allowed.
     private @Nullable String permissionError(KeyRange range) {
         if (tokenError != null) {
             return EtcdErrors.goErrorText(tokenError);
@@ -205,7 +209,8 @@ final class StreamWatchers implements AutoCloseable {
         return watches.size() >= WATCHERS_MAX ? EtcdErrors.TOO_MANY_WATCHERS_IN_STREAM : count();
     }
 
-    /// Counts one more watcher for the user. Returns why it may not have one; null if it may.
+    /// Counts one more watcher against the user's limit. Returns the reason if the limit is
+    /// reached, and otherwise null.
     private @Nullable String count() {
         try {
             counter.add(caller);
@@ -215,7 +220,8 @@ final class StreamWatchers implements AutoCloseable {
         }
     }
 
-    /// Cancels the watchers whose keys the caller may not read any more. etcd lets them go on.
+    /// Cancels the watchers whose keys the caller may no longer read. This differs from etcd, where
+    /// such watchers keep running.
     private void cancelRevoked() {
         AuthState auth = member.store().auth();
         if (auth.equals(checkedAuth)) {
@@ -225,7 +231,7 @@ final class StreamWatchers implements AutoCloseable {
         for (Watch watch : List.copyOf(watches.values())) {
             if (Authorizer.forReads(auth).checkRead(caller, watch.range) instanceof Failure failure) {
                 if (failure == Failure.UNAUTHENTICATED) {
-                    // Clients continue all watchers on a new stream, which then has a user.
+                    // Fail the whole stream. Clients then authenticate and resume all watchers on a new stream.
                     call.fail(RequestErrors.revoked(failure));
                     return;
                 }
@@ -253,17 +259,20 @@ final class StreamWatchers implements AutoCloseable {
         }
     }
 
-    /// The response is sent once all watchers have delivered their events.
+    /// Records a progress request. It is answered once all watchers have delivered their pending
+    /// events.
     private void progress() {
         isProgressRequested = !watches.isEmpty();
     }
 
     private void sendProgress() {
-        // Read before the watchers are checked, so that they have delivered all events up to it.
+        // Read the revision before checking the watchers, so that synced watchers have delivered all events up to
+        // it.
         long revision = member.watches().revision();
         for (Watch watch : watches.values()) {
             if (!isSynced(watch)) {
-                // A watcher that starts at a later revision would delay the response forever: drop the request.
+                // Drop the request if the watcher starts at a future revision, which could delay the response
+                // forever.
                 isProgressRequested = watch.startRevision <= revision;
                 return;
             }
@@ -278,7 +287,8 @@ final class StreamWatchers implements AutoCloseable {
         return watch.watcher != null && watch.watcher.isSynced();
     }
 
-    /// Sends the revision for idle watchers, unless the client does not read its responses.
+    /// Sends the current revision to each idle watcher that asked for progress notifications.
+    /// Nothing is sent while the client does not read its responses.
     private void notifyProgress() {
         if (!call.isReady()) {
             return;
@@ -299,8 +309,8 @@ final class StreamWatchers implements AutoCloseable {
         }
     }
 
-    /// Polls the queued watchers while the call can take responses. Returns whether some are left
-    /// only because this run reached its limit.
+    /// Polls the queued watchers while the call is ready for more responses. Returns true if
+    /// another run is needed at once, because this run reached its limit of polls.
     boolean deliver() {
         for (int polls = 0; polls < POLLS_MAX; polls++) {
             if (!call.isReady()) {
@@ -323,7 +333,7 @@ final class StreamWatchers implements AutoCloseable {
 
     private void poll(Watch watch, StoreWatcher watcher) {
         PollResult polled = watcher.poll(POLL_BYTES_MAX);
-        // After the poll, so that no event of a later state is sent.
+        // Check permissions after the poll, so that no event from after a revocation is sent.
         cancelRevoked();
         if (!watch.isOpen) {
             return;

@@ -15,7 +15,8 @@ import java.util.List;
 
 /// Builds the responses of watch streams.
 final class WatchResponses {
-    /// etcd splits a fragmented response at its request size limit plus this.
+    /// etcd splits a watch response into fragments at the maximum request size plus this many
+    /// bytes.
     private static final int FRAGMENT_EXTRA_BYTES = 512 << 10;
 
     private static final Bytes ZERO = Bytes.wrap(new byte[] {0});
@@ -29,7 +30,8 @@ final class WatchResponses {
         this.fragmentBytes = options.requestMaxBytes() + FRAGMENT_EXTRA_BYTES;
     }
 
-    /// An empty key stands for the first possible key, which is a single zero byte.
+    /// Returns the range of keys to watch. An empty key stands for the smallest possible key, which
+    /// is a single zero byte.
     static KeyRange range(WatchCreateRequest request) {
         if (request.getKey().isEmpty()) {
             KeyRange rest = EtcdRequests.range(request.getKey(), request.getRangeEnd());
@@ -76,8 +78,8 @@ final class WatchResponses {
         return response(watchId, revision).build();
     }
 
-    /// Returns one response, or several fragments if the client allows them and one would be too
-    /// large.
+    /// Returns the events as one response. If the client allows fragments and the response would be
+    /// too large, returns several fragments.
     List<WatchResponse> events(long watchId, PollResult.Events polled, boolean isFragmented) {
         List<WatchResponse> fragments = new ArrayList<>(1);
         WatchResponse.Builder fragment = response(watchId, polled.revision());

@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
-/// etcdserverpb.Watch: one [EtcdWatchStream] per call.
+/// Implements the gRPC service `etcdserverpb.Watch`. It creates one [EtcdWatchStream] for each
+/// call.
 final class WatchService {
-    /// Responses are sent together up to this size, that of an HTTP/2 frame.
+    /// Responses are batched up to this size, which is the size of an HTTP/2 frame.
     private static final int JOINED_BYTES = 16 << 10;
 
     private final Member member;

@@ -12,14 +12,14 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Descriptors of etcd's messages, with the fields and messages that the generated classes lack.
-/// JSON needs their names.
+/// The protobuf descriptors of etcd's messages, extended by the fields and messages that the
+/// generated classes lack. The JSON gateway needs their names.
 final class EtcdDescriptors {
     private static final String PACKAGE = ".etcdserverpb.";
 
     private final FileDescriptor file;
 
-    /// @param generated descriptor of the generated classes
+    /// @param generated the file descriptor of the generated classes
     EtcdDescriptors(FileDescriptor generated) {
         FileDescriptorProto.Builder extended = generated.toProto().toBuilder();
         fields(extended, "WatchCreateRequest", number("watch_id", 7), flag("fragment", 8));
@@ -58,7 +58,8 @@ final class EtcdDescriptors {
         this.file = build(generated, extended);
     }
 
-    /// Adds the target `LEASE` to compares. Its field belongs to the existing `oneof`.
+    /// Adds the target `LEASE` to the message `Compare`, and adds the field `lease` to its existing
+    /// `oneof`.
     private static void leaseCompares(FileDescriptorProto.Builder file) {
         DescriptorProto.Builder compare = builder(file, "Compare");
         for (EnumDescriptorProto.Builder each : compare.getEnumTypeBuilderList()) {
@@ -79,7 +80,9 @@ final class EtcdDescriptors {
         }
     }
 
-    /// @throws IllegalStateException if there is no message of this name
+    /// Returns the descriptor of the message with this name.
+    ///
+    /// @throws IllegalStateException if there is no such message
     Descriptor message(String name) {
         Descriptor found = file.findMessageTypeByName(name);
         if (found == null) {

@@ -23,12 +23,12 @@ public final class EtcdRoutes {
         locksAndElections();
     }
 
-    /// Like those of etcd, the routes ignore what they do not know.
+    /// Returns all routes under `/v3`. As in etcd, they ignore unknown fields in requests.
     public static List<JsonRoute> all() {
         return new EtcdRoutes().all.stream().map(JsonRoute::lenient).toList();
     }
 
-    /// The same routes, and each also under `/v3beta`, the former name of `/v3`.
+    /// Returns all routes, each under both `/v3` and its former name `/v3beta`.
     public static List<JsonRoute> withFormerPaths() {
         return all().stream()
                 .flatMap(route -> Stream.of(
@@ -113,7 +113,10 @@ public final class EtcdRoutes {
         other("/v3/election/resign", elections, service, "Resign", "Resign", MethodType.UNARY);
     }
 
-    /// @param messages the common prefix of the names of request and response
+    /// Adds the route of a unary method.
+    ///
+    /// @param messages the name of the request and response messages, without the suffix `Request`
+    ///     or `Response`
     private void unary(String path, String service, String call, String messages) {
         add(path, service, call, messages, MethodType.UNARY);
     }

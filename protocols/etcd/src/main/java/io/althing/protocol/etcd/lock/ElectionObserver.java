@@ -20,9 +20,10 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the leader of an election, and again each time that the leader or its value changes.
+/// Serves one `Observe` call. It sends the leader of an election, and sends it again whenever the
+/// leader or its value changes.
 ///
-/// A client that does not read for a while misses changes, and gets the latest one when it reads
+/// A client that does not read for a while misses changes, and gets the latest leader when it reads
 /// again.
 final class ElectionObserver {
     private final Member member;
@@ -92,7 +93,7 @@ final class ElectionObserver {
         for (KeyEvent event : events) {
             KeyValue pair = event.pair();
             if (pair.modRevision() != revision) {
-                // All events of a revision are applied before the leader is sent.
+                // Send the leader only between revisions, so that the client never sees half of a transaction.
                 sendLeader();
             }
             revision = pair.modRevision();
@@ -106,7 +107,7 @@ final class ElectionObserver {
     }
 
     private synchronized void sendLeader() {
-        // The first read has checked the permission, and has a revision.
+        // The revision is 0 until the first read completes. That read checks the permission itself.
         if (!isOver
                 && revision != 0
                 && member.store().authorizer().checkRead(caller, queueKeys) instanceof Failure failure) {

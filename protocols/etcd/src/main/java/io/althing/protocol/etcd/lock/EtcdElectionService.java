@@ -31,8 +31,8 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.function.Function;
 
-/// v3electionpb.Election. The candidate whose key is at the head of the queue is the leader; what
-/// it proclaims is the value of its key.
+/// Implements the gRPC service `v3electionpb.Election`. The leader is the candidate whose key is at
+/// the head of the queue. The value that it proclaims is stored in that key.
 public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
     private final Member member;
     private final CallbackExecutor executor;
@@ -86,7 +86,8 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
         });
     }
 
-    /// Executes an operation if the key is still the one that was elected.
+    /// Executes an operation only if the leader's key still exists with the same create revision.
+    /// Otherwise the call fails.
     private <A> void asLeader(
             StreamObserver<A> call, LeaderKey leader, KeyOperation operation, Function<ResponseHeader, A> response) {
         KeyRange key = KeyRange.single(ByteStrings.toBytes(leader.getKey()));
@@ -119,7 +120,7 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
                 }));
     }
 
-    /// Reads the key that was created first.
+    /// Returns a query for the oldest key of the queue, which belongs to the leader.
     private static RangeQuery first(KeyRange queueKeys) {
         return new RangeQuery(
                 queueKeys, 1, 0, RangeQuery.Order.ASCEND, RangeQuery.Target.CREATE, false, false, 0, 0, 0, 0);

@@ -15,25 +15,25 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The queue of one lock or election, for all calls that wait in it at this member. One watch keeps
-/// it up to date: when the last key before that of a waiter is deleted, the waiter is notified. No
-/// further read is needed, because new keys always join at the end.
+/// Tracks the queue of one lock or election for all calls that wait for it on this member. A single
+/// watch keeps the queue up to date. A waiter is notified when all keys ahead of its own key are
+/// deleted. No further read is needed, because new keys always join at the end.
 ///
-/// The lock of `this` guards all fields. Waiters are notified outside of it.
+/// The lock of `this` guards all mutable fields. Waiters are notified without holding that lock.
 final class EtcdLockQueue {
     /// A call that waits in the queue.
     interface Waiter {
         Bytes key();
 
-        /// The revision that created its key.
+        /// Returns the revision that created the waiter's key.
         long createRevision();
 
-        /// Its key is at the head.
+        /// Called when the waiter's key is at the head of the queue.
         ///
-        /// @param revision at which it is there; it may have been there before
+        /// @param revision a revision at which the key is at the head, not necessarily the first
         void onHead(long revision);
 
-        /// Its key was deleted.
+        /// Called when the waiter's key was deleted.
         void onKeyDeleted();
     }
 
@@ -49,7 +49,7 @@ final class EtcdLockQueue {
     @GuardedBy("this")
     private @Nullable WatchSubscription subscription;
 
-    /// The revision of [#order].
+    /// The revision up to which [#order] is up to date.
     @GuardedBy("this")
     private long revision;
 
@@ -62,7 +62,8 @@ final class EtcdLockQueue {
         this.keys = keys;
     }
 
-    /// Adds a waiter. It is notified once, within this call or later, unless it leaves before.
+    /// Adds a waiter. It is notified exactly once, during this call or later, unless it leaves
+    /// first.
     void join(Waiter waiter) {
         Notifications notifications = new Notifications();
         synchronized (this) {
@@ -161,7 +162,8 @@ final class EtcdLockQueue {
         }
         notifications.revision = revision;
         for (Waiter waiter : List.copyOf(waiting.getOrDefault(head.createRevision(), List.of()))) {
-            // The event of a key that the same transaction created may be still to come.
+            // Keys that one transaction created share a create revision, and this waiter's event may not have
+            // arrived yet.
             if (order.createRevision(waiter.key()) == waiter.createRevision()) {
                 notifications.atHead.add(waiter);
                 leave(waiter);

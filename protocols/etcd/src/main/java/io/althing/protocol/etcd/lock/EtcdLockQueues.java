@@ -14,9 +14,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The queues of etcd's locks and elections in which calls wait at this member. A queue consists of
-/// ordinary keys only, so that clients that put these keys themselves, as the recipes of etcd's
-/// client libraries do, share the queue.
+/// Manages the queues of etcd's locks and elections in which calls wait on this member. A queue
+/// consists only of ordinary keys. So clients that put these keys themselves, as etcd's client
+/// libraries do, share the same queue.
 public final class EtcdLockQueues {
     /// A queue and the number of its waiters.
     private static final class Entry {
@@ -32,7 +32,8 @@ public final class EtcdLockQueues {
     private final WaitingCalls waitingCalls;
     final Revocations revocations;
 
-    /// By first key. Guarded by the lock of `this`, which is taken before that of a queue.
+    /// The queues by their key prefix. If both locks are needed, take the lock of `this` before the
+    /// lock of a queue.
     @GuardedBy("this")
     private final Map<Bytes, Entry> queues = new HashMap<>();
 
@@ -50,10 +51,10 @@ public final class EtcdLockQueues {
                 ByteStrings.toBytes(name.concat(ByteString.copyFromUtf8("0"))));
     }
 
-    /// Adds a call to a queue. It gets its response at the head.
+    /// Adds a call to a queue. The call gets its response when its key reaches the head.
     ///
-    /// @param lease lease of its key; 0 for a new one
-    /// @param value new value of its key; null leaves the value of an existing key as it is
+    /// @param lease the lease for the key, or 0 to grant a new lease
+    /// @param value the new value of the key, or null to keep the value of an existing key
     <A> void enqueue(
             Caller caller,
             ByteString name,
@@ -66,7 +67,7 @@ public final class EtcdLockQueues {
 
     /// Adds a waiter; see [EtcdLockQueue#join].
     ///
-    /// @return removes the waiter
+    /// @return an action that removes the waiter
     Runnable join(KeyRange keys, EtcdLockQueue.Waiter waiter) {
         Entry entry;
         synchronized (this) {

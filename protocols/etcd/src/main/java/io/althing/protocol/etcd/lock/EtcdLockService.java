@@ -16,8 +16,9 @@ import io.etcd.jetcd.api.lock.UnlockRequest;
 import io.etcd.jetcd.api.lock.UnlockResponse;
 import io.grpc.stub.StreamObserver;
 
-/// v3lockpb.Lock. The holder of a lock has a key. The create revision of this key is the fencing
-/// token, which is needed because a lease can expire while its holder is paused.
+/// Implements the gRPC service `v3lockpb.Lock`. The holder of a lock owns a key, whose create
+/// revision serves as the fencing token. Fencing is needed because a lease can expire while its
+/// holder is paused.
 public final class EtcdLockService extends LockGrpc.LockImplBase {
     private final Member member;
     private final EtcdLockQueues queues;
@@ -43,7 +44,7 @@ public final class EtcdLockService extends LockGrpc.LockImplBase {
                         .build());
     }
 
-    /// Succeeds also if the lock is not held.
+    /// Releases a lock by deleting its key. This also succeeds if the lock is not held.
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> call) {
         UnaryResponses.checked(call, () -> {

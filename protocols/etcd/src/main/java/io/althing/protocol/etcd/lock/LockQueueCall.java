@@ -27,22 +27,26 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/// A call that waits in a queue until its key, which is named after its lease, is at the head.
-/// Joining the queue is one log entry, and so is leaving it. Waiting needs none.
+/// A `Lock` or `Campaign` call, which waits until its key is at the head of the queue. The key is
+/// named after the call's lease. Joining and leaving the queue each take one log entry. Waiting
+/// takes none.
 ///
 /// If the client cancels the call, the key is deleted. If this member stops, the key stays, so that
-/// the same request keeps its place at another member.
+/// the client can repeat the request at another member and keep its place.
 final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
-    /// TTL of the lease for requests without one. It is not renewed.
+    /// The TTL of the lease that is granted for a request without a lease. That lease is not
+    /// renewed.
     private static final long DEFAULT_TTL_SECONDS = 60;
 
-    /// @param createRevision of the key; it is a fencing token, because each new key of a queue has
-    ///     a greater one
+    /// The key that holds a call's place in the queue.
+    ///
+    /// @param createRevision the revision that created the key. It is a fencing token, because each
+    ///     newer key of the queue has a greater one
     record QueueEntry(Bytes key, long lease, long createRevision) {}
 
-    /// Builds the response for a call at the head.
+    /// Builds the response for a call whose key has reached the head of the queue.
     interface HeadResponse<A> {
-        /// @param revision at which the key is at the head; it may have been there before
+        /// @param revision a revision at which the key is at the head, not necessarily the first
         A build(QueueEntry entry, long revision);
     }
 
@@ -92,8 +96,9 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
         member.write(grant.onBehalfOf(caller), UnaryResponses.onSuccess(call, _ -> enqueue(newLease)));
     }
 
-    /// Creates the key. An existing key keeps its place. The same transaction counts the queue,
-    /// which is cheap at any length and shows whether the call has to wait.
+    /// Creates the call's key. If the key already exists, it keeps its place. The same transaction
+    /// counts the keys of the queue, which shows whether the call has to wait. Counting is cheap at
+    /// any length.
     private void enqueue(long lease) {
         Bytes key = ByteStrings.toBytes(name.concat(ByteString.copyFromUtf8("/" + Long.toHexString(lease))));
         KeyRange ownKey = KeyRange.single(key);
@@ -142,7 +147,8 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
         }
     }
 
-    /// Joins on another thread than the one that applies log entries: the queue can be long.
+    /// Starts waiting in the queue. Loading a long queue takes time, so this leaves the thread that
+    /// applies log entries.
     private void await() {
         try {
             waitingCalls.callbackExecutor().executor().execute(() -> call.hold(this::join));
@@ -164,8 +170,10 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
         return ReadPermission.of(queueKeys).and(ReadPermission.toWrite(key()));
     }
 
-    /// The caller may not delete its key any more, which would block the queue. A call from before
-    /// authentication was enabled keeps its place for its repetition.
+    /// Fails the call because its caller has lost the permission. The member deletes the key, which
+    /// the caller can no longer delete and which would block the queue. The exception is a call
+    /// from before authentication was enabled: its key stays, so that the client keeps its place
+    /// when it retries with a login.
     private void revoke(Failure failure) {
         if (failure != Failure.UNAUTHENTICATED) {
             leave(entry(), ControllerContext.MEMBER);
@@ -199,7 +207,9 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
         }
     }
 
-    /// A revocation deletes the key too, and the deletion can arrive here before [#revoke] responds.
+    /// Fails the call because its key was deleted. The permission is checked to choose the error,
+    /// because [#revoke] also deletes the key, and that deletion can arrive here before it
+    /// responds.
     @Override
     public void onKeyDeleted() {
         Failure failure = permission().check(member.store().authorizer(), caller);
@@ -214,7 +224,7 @@ final class LockQueueCall<A> implements EtcdLockQueue.Waiter {
         }
     }
 
-    /// Deletes the key, unless it was deleted and created again.
+    /// Deletes the entry's key. A newer key with the same name is left alone.
     private void leave(QueueEntry entry, Caller by) {
         KeyRange ownKey = KeyRange.single(entry.key());
         KeyCondition isSameKey = new KeyCondition(

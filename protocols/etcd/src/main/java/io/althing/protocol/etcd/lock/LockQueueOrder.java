@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The order of an etcd lock or election. Each client has its own key below a common prefix; the
-/// key that was created first is at the head. Keys that one transaction created share a place.
+/// The order of the keys in an etcd lock or election. Each client has its own key below a common
+/// prefix. The key that was created first is at the head. Keys that one transaction created share a
+/// position.
 ///
 /// Not thread-safe.
 final class LockQueueOrder {

@@ -1,5 +1,6 @@
-/// etcd's Lock and Election services. Their queues consist of the same keys as those of the recipes
-/// in etcd's client libraries.
+/// Implements etcd's Lock and Election services. A lock or election is a queue of keys. The keys
+/// are the same as those that etcd's client libraries create for their own locks and elections, so
+/// both kinds of clients can share a queue.
 @NullMarked
 package io.althing.protocol.etcd.lock;
 

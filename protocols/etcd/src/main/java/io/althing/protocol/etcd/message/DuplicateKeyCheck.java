@@ -10,12 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Finds keys that one branch of a transaction would change twice: put twice, or put and deleted
-/// in any order.
+/// Rejects a transaction if one of its branches would change a key twice: by two puts, or by a put
+/// and a delete in either order.
 ///
-/// Both branches of a nested transaction count for the branch around it, but they may change the
-/// same key: only one of them runs. (etcd misses one case, a put in a nested transaction and a
-/// delete in a later one beside it. Althing refuses it like the opposite order.)
+/// Both branches of a nested transaction count as changes of the enclosing branch. These two
+/// branches may change the same key, because only one of them runs.
+///
+/// etcd misses one case: a put in a nested transaction, followed by a delete in a later sibling
+/// transaction. Althing rejects that case too.
 public final class DuplicateKeyCheck {
     private DuplicateKeyCheck() {}
 
@@ -41,8 +43,8 @@ public final class DuplicateKeyCheck {
         return all;
     }
 
-    /// The keys that a branch puts, and those that it deletes as ranges that do not touch each
-    /// other.
+    /// The keys that a branch puts, and the key ranges that it deletes. Overlapping and adjacent
+    /// ranges are merged.
     private static final class Changes {
         private final TreeSet<Bytes> puts = new TreeSet<>();
         private final TreeMap<Bytes, KeyRange> deletes = new TreeMap<>();
@@ -59,7 +61,8 @@ public final class DuplicateKeyCheck {
             return one;
         }
 
-        /// Adds what a further operation changes, which must be other keys.
+        /// Adds the changes of another operation, and throws if they conflict with the earlier
+        /// changes.
         void add(Changes other) {
             for (Bytes key : other.puts) {
                 if (puts.contains(key) || deletes(key)) {
@@ -109,7 +112,9 @@ public final class DuplicateKeyCheck {
             return range.to() == null || range.to().compareTo(key) >= 0;
         }
 
-        /// @param first starts no later than the other
+        /// Merges two ranges that overlap or are adjacent.
+        ///
+        /// @param first a range that does not start after `other`
         private static KeyRange union(KeyRange first, KeyRange other) {
             Bytes to = first.to();
             return to == null || reaches(other, to)

@@ -41,7 +41,8 @@ public final class EtcdErrors {
         return invalid("etcdserver: invalid sort option");
     }
 
-    /// etcd treats a compare of an unknown kind as true. Refusing it is safer.
+    /// Returns the error for a compare with an unknown target or relation. etcd treats such a
+    /// compare as true, but rejecting it is safer.
     public static RequestException invalidCompare() {
         return invalid("althing: unknown target or result in a compare: upgrade the server");
     }
@@ -58,12 +59,14 @@ public final class EtcdErrors {
         return invalid("etcdserver: invalid client api version");
     }
 
-    /// Clients reconnect after this code and resume from the last revision that they received.
+    /// Returns the error for an unexpected failure of a watch stream. After this error code,
+    /// clients reconnect and resume from the last revision that they received.
     public static RequestException watchFailed() {
         return new RequestException(ErrorKind.INTERNAL, "althing: the watch stream failed, see the member's log");
     }
 
-    /// Returns an error in the format of Go's gRPC: clients search for it in cancel reasons.
+    /// Formats an error as gRPC for Go does. Clients search for this format in the cancel reason of
+    /// a watch.
     public static String goErrorText(RequestException error) {
         StringBuilder code = new StringBuilder();
         for (String word : error.kind().name().split("_", -1)) {

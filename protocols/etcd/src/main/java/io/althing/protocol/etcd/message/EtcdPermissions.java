@@ -9,7 +9,8 @@ import io.etcd.jetcd.api.Permission;
 
 /// Converts permissions between etcd's messages and the store.
 public final class EtcdPermissions {
-    /// The permission of the role `root`, whatever its record contains.
+    /// The permission that is reported for the role `root`: read and write access to all keys,
+    /// whatever is stored for that role.
     public static final Permission EVERYTHING = Permission.newBuilder()
             .setPermType(Permission.Type.READWRITE)
             .setRangeEnd(EtcdRequests.ZERO)

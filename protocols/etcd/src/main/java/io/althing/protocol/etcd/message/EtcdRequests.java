@@ -24,7 +24,8 @@ public final class EtcdRequests {
 
     private EtcdRequests() {}
 
-    /// An empty `end` selects the single key, a zero byte all keys from `key` on.
+    /// Converts etcd's `key` and `range_end` into a range. An empty `end` selects only `key`. An
+    /// `end` of one zero byte selects all keys from `key` on.
     public static KeyRange range(ByteString key, ByteString end) {
         if (end.isEmpty()) {
             return KeyRange.single(ByteStrings.toBytes(key));
@@ -96,7 +97,9 @@ public final class EtcdRequests {
         return new Command.DeleteRange(range(request.getKey(), request.getRangeEnd()), request.getPrevKv());
     }
 
-    /// @param operationsMax remaining limit at this nesting depth
+    /// Validates and converts a transaction, including its nested transactions.
+    ///
+    /// @param operationsMax how many operations are still allowed at this nesting depth
     public static Command.Transaction transaction(TxnRequest request, int operationsMax) {
         int most = Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
         if (most > operationsMax) {
@@ -139,7 +142,7 @@ public final class EtcdRequests {
             case NOT_EQUAL -> KeyCondition.Relation.NOT_EQUAL;
             case UNRECOGNIZED -> throw EtcdErrors.invalidCompare();
         };
-        // A field of another kind than the target counts as zero or empty.
+        // If the client set a field that does not match the target, the operand is zero or empty.
         long number = switch (target) {
             case VERSION -> compare.getVersion();
             case CREATE -> compare.getCreateRevision();

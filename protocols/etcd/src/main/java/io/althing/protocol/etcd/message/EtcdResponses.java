@@ -31,7 +31,7 @@ public final class EtcdResponses {
                 .build();
     }
 
-    /// The header of an operation inside a transaction.
+    /// Returns the header for an operation inside a transaction, which has only the revision.
     private static ResponseHeader operationHeader(long revision) {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
@@ -59,7 +59,7 @@ public final class EtcdResponses {
                 .build();
     }
 
-    /// Returns a response with the pairs only.
+    /// Returns a response builder that has the key-value pairs, but no header or count.
     public static RangeResponse.Builder pairs(CommandResult.Range result) {
         RangeResponse.Builder response = RangeResponse.newBuilder();
         for (KeyValue pair : result.pairs()) {

@@ -22,10 +22,10 @@ import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import java.util.List;
 
-/// Reads and writes fields that the generated messages lack, as unknown fields: those of newer
-/// versions of etcd's API, and one of Althing's.
+/// Reads and writes protobuf fields that the generated classes lack, by treating them as unknown
+/// fields. These are the fields of newer versions of etcd's API, and one field that Althing adds.
 public final class NewerFields {
-    /// AlarmType.CORRUPT.
+    /// The number of etcd's `AlarmType.CORRUPT`.
     public static final int CORRUPT = 2;
 
     private static final int COMPARE_TARGET_LEASE = 4;
@@ -57,7 +57,8 @@ public final class NewerFields {
 
     private NewerFields() {}
 
-    /// Adds the storage version, the quota and a downgrade status that is off.
+    /// Builds the status response with the storage version, the quota, and a downgrade status that
+    /// says no downgrade is running.
     public static StatusResponse status(StatusResponse.Builder response, long quotaBytes) {
         UnknownFieldSet.Builder fields = UnknownFieldSet.newBuilder()
                 .addField(
@@ -115,7 +116,7 @@ public final class NewerFields {
         return values.isEmpty() ? "" : values.getLast().toStringUtf8();
     }
 
-    /// Returns AuthStatusResponse.
+    /// Returns a message that encodes as etcd's `AuthStatusResponse`.
     public static Empty authStatus(ResponseHeader header, AuthState auth) {
         UnknownFieldSet.Builder fields = UnknownFieldSet.newBuilder()
                 .addField(
@@ -132,7 +133,7 @@ public final class NewerFields {
         return Empty.newBuilder().setUnknownFields(fields.build()).build();
     }
 
-    /// DowngradeRequest.
+    /// The fields of etcd's `DowngradeRequest`.
     public record Downgrade(long action, String version) {
         public static final long CANCEL = 2;
     }
@@ -180,7 +181,8 @@ public final class NewerFields {
         return values.isEmpty() ? 0 : values.getLast();
     }
 
-    /// Marks a response as continued in the next one.
+    /// Builds a watch response that is marked as a fragment, which means that the next response
+    /// continues it.
     public static WatchResponse fragment(WatchResponse.Builder response) {
         return response.setUnknownFields(UnknownFieldSet.newBuilder()
                         .addField(
@@ -189,7 +191,7 @@ public final class NewerFields {
                 .build();
     }
 
-    /// Returns LeaseLeasesResponse.
+    /// Returns a message that encodes as etcd's `LeaseLeasesResponse`.
     public static Empty leases(ResponseHeader header, List<Store.Lease> granted) {
         Field.Builder leases = Field.newBuilder();
         for (Store.Lease each : granted) {

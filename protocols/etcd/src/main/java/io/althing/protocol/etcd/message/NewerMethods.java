@@ -10,8 +10,8 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ServerCalls;
 
-/// Adds methods of etcd's API that the generated services lack. Where their messages are missing
-/// too, `Empty` stands in, with all fields unknown; see [NewerFields].
+/// Adds methods of etcd's API that the generated services lack. If their message classes are
+/// missing too, `Empty` is used instead, and [NewerFields] accesses the content as unknown fields.
 public final class NewerMethods {
     private NewerMethods() {}
 

@@ -1,4 +1,5 @@
-/// Conversion of etcd's messages to commands and queries, and of results to messages.
+/// Converts etcd's requests into commands and queries of the store, and their results into etcd's
+/// responses.
 @NullMarked
 package io.althing.protocol.etcd.message;
 

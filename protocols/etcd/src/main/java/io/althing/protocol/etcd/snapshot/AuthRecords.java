@@ -23,11 +23,12 @@ final class AuthRecords {
     private static final int USER_OPTIONS = 4;
     private static final int OPTIONS_NO_PASSWORD = 1;
 
-    // Only in Althing's snapshots: the first of a user or a role, the second of a pair. etcd ignores them.
+    // Field numbers that only Althing's snapshots use, and that etcd ignores. LIMITS belongs to a user or a role,
+    // and ACCOUNT to a key-value pair.
     private static final int LIMITS = 1001;
     private static final int ACCOUNT = 1001;
 
-    /// End of a range that reaches up to the last key.
+    /// The range end that means "up to the last key": a single zero byte.
     private static final ByteString UP_TO_THE_LAST = ByteString.copyFrom(new byte[1]);
 
     private AuthRecords() {}
@@ -50,7 +51,10 @@ final class AuthRecords {
                 .toByteArray();
     }
 
-    /// @param authRevision tokens that were issued at an earlier auth revision are invalid
+    /// Decodes a user.
+    ///
+    /// @param authRevision the user's tokens that were issued before this auth revision become
+    ///     invalid
     static User user(byte[] record, long authRevision) throws InvalidProtocolBufferException {
         var user = io.etcd.jetcd.api.User.parseFrom(record);
         return new User(
@@ -90,14 +94,15 @@ final class AuthRecords {
         }
     }
 
-    /// Returns the field of a pair that is charged to a [User#account].
+    /// Returns the extra field that records the [User#account] to which a key-value pair is
+    /// charged.
     static UnknownFieldSet account(long account) {
         return UnknownFieldSet.newBuilder()
                 .addField(ACCOUNT, Field.newBuilder().addFixed64(account).build())
                 .build();
     }
 
-    /// Returns 0 for a pair that is charged to no user.
+    /// Returns the account to which a key-value pair is charged, or 0 if it is charged to no user.
     static long account(io.etcd.jetcd.api.KeyValue pair) {
         var accounts = pair.getUnknownFields().getField(ACCOUNT).getFixed64List();
         return accounts.isEmpty() ? 0 : accounts.getLast();

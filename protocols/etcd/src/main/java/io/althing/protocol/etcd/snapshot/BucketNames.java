@@ -4,18 +4,21 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/// The buckets of etcd's database, and the fixed keys in them.
+/// The names of the buckets in etcd's database file, and of the fixed keys in these buckets.
 final class BucketNames {
     static final byte[] ALARM = name("alarm");
 
-    /// Only in Althing's snapshots: records of the audit log by place.
+    /// The bucket with the records of the audit log, keyed by their position. Only Althing's
+    /// snapshots have it.
     static final byte[] ALTHING_AUDIT = name("althing_audit");
 
-    /// Only in snapshots of earlier builds, which are refused: the keys of the coordination module.
+    /// The bucket in which earlier builds stored the keys of the coordination module. A snapshot
+    /// that has it is rejected.
     static final byte[] ALTHING_PROCEDURES = name("althing_procedures");
 
-    /// Only in Althing's snapshots: versions of the keys of a state machine module, as in `key`,
-    /// after the key [#FORMAT].
+    /// Returns the name of the bucket for a state machine module, which only Althing's snapshots
+    /// have. The bucket starts with the key [#FORMAT]. The versions of the module's keys follow, in
+    /// the same format as in the bucket `key`.
     static byte[] module(int number) {
         return name(String.format(Locale.ROOT, "althing_module_%03d", number));
     }
@@ -30,18 +33,18 @@ final class BucketNames {
     static final byte[] MEMBERS_REMOVED = name("members_removed");
     static final byte[] META = name("meta");
 
-    /// The first key in `althing_module_…`; its value is [#MODULE_FORMAT]. Earlier builds have another
-    /// key there, and refuse this one.
+    /// The first key in each bucket `althing_module_…`. Its value is [#MODULE_FORMAT]. Earlier
+    /// builds expect a different first key, so they reject the snapshot.
     static final byte[] FORMAT = {0, 0};
 
-    /// The format of the keys and values of state machine modules.
+    /// The version number of the format in which state machine modules store their keys and values.
     static final long MODULE_FORMAT = 3;
 
-    // In `auth`.
+    // Keys in the bucket `auth`.
     static final byte[] AUTH_ENABLED = name("authEnabled");
     static final byte[] AUTH_REVISION = name("authRevision");
 
-    // In `meta`.
+    // Keys in the bucket `meta`.
     static final byte[] CONSISTENT_INDEX = name("consistent_index");
     static final byte[] FINISHED_COMPACTION = name("finishedCompactRev");
     static final byte[] SCHEDULED_COMPACTION = name("scheduledCompactRev");

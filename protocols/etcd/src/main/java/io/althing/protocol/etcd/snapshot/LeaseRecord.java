@@ -7,14 +7,15 @@ import com.google.protobuf.UnknownFieldSet.Field;
 import io.althing.store.Store;
 import java.time.Duration;
 
-/// A lease as etcd's message `leasepb.Lease`, with three more fields, which etcd ignores.
+/// A lease in a snapshot. It is encoded as etcd's message `leasepb.Lease` with three extra fields,
+/// which etcd ignores.
 ///
 /// @param isOfModule see [io.althing.store.StoreSnapshot#isOfModule]
 record LeaseRecord(Store.Lease lease, boolean isOfModule) {
     private static final int ID = 1;
     private static final int TTL_SECONDS = 2;
 
-    // Only in Althing's snapshots, and far from the numbers that etcd will use next.
+    // Fields that only Althing's snapshots have. The numbers are far from those that etcd will use next.
     private static final int TTL_MILLIS = 1001;
     private static final int IS_OF_MODULE = 1002;
     private static final int OWNER = 1003;

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 
-/// What a snapshot has at its last revision, in memory.
+/// The keys, users and roles of a snapshot at its latest revision, loaded into memory.
 ///
-/// @param keys in order
+/// @param keys the key-value pairs, sorted by key
 public record NewestState(List<KeyValue> keys, AuthState auth) {
-    /// @throws IOException if the file is damaged or not etcd's
+    /// Verifies a snapshot file and loads its latest state.
+    ///
+    /// @throws IOException if the file is damaged or is not an etcd snapshot
     public static NewestState of(Path path) throws IOException {
         if (!SnapshotFile.hasHash(path)) {
             throw new SnapshotException(path + " is cut off or no snapshot of etcd: it has no hash at its end."

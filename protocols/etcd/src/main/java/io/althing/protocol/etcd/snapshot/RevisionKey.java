@@ -3,13 +3,14 @@ package io.althing.protocol.etcd.snapshot;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A key of the bucket `key`, which is sorted by time of change. It consists of the revision, an
-/// underscore and the place among the changes of that revision, followed by a `t` if the key was
-/// deleted. Both numbers have eight bytes, most significant first.
+/// A key in etcd's bucket `key`, which stores the changes in the order in which they happened. It
+/// consists of the revision, an underscore, and the index of the change within that revision
+/// (`place`). A `t` follows if the change is a deletion. Both numbers take eight bytes, in
+/// big-endian order.
 record RevisionKey(long revision, long place, boolean isDelete) {
     private static final int BYTES = 17;
 
-    /// More than any cluster reaches, and small enough to add to it without overflow.
+    /// The largest valid revision. No cluster reaches it, and adding to it does not overflow.
     private static final long REVISION_MAX = 1L << 62;
 
     private static final byte SEPARATOR = '_';
@@ -23,7 +24,7 @@ record RevisionKey(long revision, long place, boolean isDelete) {
         return (isDelete ? out.put(TOMBSTONE) : out).array();
     }
 
-    /// Returns null if the key is not a revision.
+    /// Decodes a key. Returns null if the bytes are not a valid revision key.
     static @Nullable RevisionKey decode(byte[] key) {
         boolean isDelete = key.length == BYTES + 1 && key[BYTES] == TOMBSTONE;
         if (key.length != BYTES && !isDelete || key[Long.BYTES] != SEPARATOR) {

@@ -8,12 +8,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
-/// A snapshot file: a database, followed by its SHA-256. A copy of the database file of an etcd
-/// member has no hash.
+/// Verifies snapshot files. A snapshot file is a database followed by its SHA-256 hash. A plain
+/// copy of an etcd member's database file has no hash.
 public final class SnapshotFile {
     private static final int HASH_BYTES = 32;
 
-    /// The size of a database is a multiple of this. The remainder shows whether there is a hash.
+    /// The size of a database is always a multiple of this. So the remainder of the file size shows
+    /// whether a hash follows.
     private static final int SECTOR_BYTES = 512;
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -25,12 +26,14 @@ public final class SnapshotFile {
         return Files.size(file) % SECTOR_BYTES == HASH_BYTES;
     }
 
+    /// Checks the content of the file against the hash at its end.
+    ///
     /// @throws SnapshotException if the hash is missing or wrong
     public static void verify(Path file) throws IOException {
         verify(file, SnapshotReader.ReadProgress.NONE);
     }
 
-    /// Does the same and reports progress.
+    /// Checks the file like [#verify(Path)], and reports the progress.
     public static void verify(Path file, SnapshotReader.ReadProgress progress) throws IOException {
         long size = Files.size(file);
         if (!hasHash(file)) {

@@ -24,8 +24,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a database of etcd 3.4 to 3.6 into an import. Members, alarms and the position in the log
-/// are left out: they belong to the old cluster.
+/// Imports a database file of etcd 3.4 to 3.6 into a store. Members, alarms and the log position
+/// are skipped, because they belong to the old cluster.
 public final class SnapshotReader {
     /// The term before the first entry in the log of a restored cluster.
     private static final long FIRST_TERM = 1;
@@ -48,19 +48,19 @@ public final class SnapshotReader {
         this.progress = progress;
     }
 
-    /// Receives how much of a file was read, repeatedly.
+    /// A listener that is called repeatedly with the number of bytes read so far.
     public interface ReadProgress {
         ReadProgress NONE = (done, total) -> {};
 
         void read(long doneBytes, long totalBytes);
     }
 
-    /// Differences between the restored store and the file.
+    /// Options that make the restored store differ from the file.
     ///
-    /// @param bumpRevision added to the revision, so that no revision which clients may have seen
-    ///     is used again
-    /// @param isCompacted whether all older revisions are marked as compacted, so that watchers and
-    ///     caches start again
+    /// @param bumpRevision a number to add to the revision, so that no revision which clients may
+    ///     have seen is used again
+    /// @param isCompacted whether to mark all older revisions as compacted, so that watchers and
+    ///     caches reload
     public record RestoreOptions(long bumpRevision, boolean isCompacted) {
         public static final RestoreOptions NONE = new RestoreOptions(0, false);
     }
@@ -74,10 +74,11 @@ public final class SnapshotReader {
         };
     }
 
-    /// Fills an import and finishes it. Members that read the same file with the same options and
-    /// the same configuration get the same state at the same log index.
+    /// Imports the file into the target, and finishes the import. Members that read the same file
+    /// with the same options and the same configuration get the same state at the same log index.
     ///
-    /// @throws IOException if the file is damaged or not etcd's; the import is unusable then
+    /// @throws IOException if the file is damaged or is not an etcd database. The target is then
+    ///     unusable
     public static Store.Applied read(
             Path path, StoreImporter target, RestoreOptions restoreOptions, byte[] configuration, ReadProgress progress)
             throws IOException {
@@ -97,7 +98,7 @@ public final class SnapshotReader {
         audit(file.root().bucket(BucketNames.ALTHING_AUDIT));
         long compacted = compactedRevision();
         long present = Math.addExact(Math.max(lastRevision, compacted), restoreOptions.bumpRevision);
-        // The old cluster, or an empty one, is unlikely to have the same log index.
+        // Use the revision as the log index: the old cluster, or an empty one, is unlikely to be at the same index.
         long index = present;
         leases(index);
         target.auth(auth(path, file));
@@ -123,15 +124,15 @@ public final class SnapshotReader {
             var at = revisionKey(path, boltCursor.key());
             var record = io.etcd.jetcd.api.KeyValue.parseFrom(boltCursor.value());
             lastRevision = Math.max(lastRevision, at.revision());
-            // A restore with a bumped revision leaves an empty record.
+            // Skip empty records. They only carry a revision, for example after a restore with a bumped revision.
             if (!record.getKey().isEmpty()) {
                 target.version(KeyspaceId.CLIENTS, pair(at, record), at.isDelete(), AuthRecords.account(record));
             }
         }
     }
 
-    /// Returns a cursor for each module that has data, after its format. Nothing is imported before all
-    /// formats are checked.
+    /// Returns a cursor for each module that has data, positioned after the module's format entry.
+    /// It checks the formats of all modules, so that nothing is imported from an incompatible file.
     private SortedMap<Integer, BoltCursor> modules() throws IOException {
         if (file.root().bucket(BucketNames.ALTHING_PROCEDURES) != null) {
             throw otherFormat();
@@ -213,7 +214,8 @@ public final class SnapshotReader {
                 record.getLease());
     }
 
-    /// A compaction that was started counts as finished: the import removes what it had left.
+    /// Returns the compacted revision, or -1 if there was no compaction. An unfinished compaction
+    /// counts as finished, because the import removes the remaining old versions.
     private long compactedRevision() throws IOException {
         return Math.max(compaction(BucketNames.SCHEDULED_COMPACTION), compaction(BucketNames.FINISHED_COMPACTION));
     }

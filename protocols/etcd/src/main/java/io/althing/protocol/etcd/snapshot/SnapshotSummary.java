@@ -7,13 +7,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/// The summary of a snapshot file that `snapshot status` prints, with the same values as etcd's.
+/// The summary of a snapshot file that `snapshot status` prints. The values are the same as etcd's
+/// tool computes.
 ///
-/// @param hash CRC-32C of all buckets, their keys and values
-/// @param revision of the last change
-/// @param totalKeys in all buckets
-/// @param totalBytes of the database without the hash
-/// @param version of the database format; empty before 3.6
+/// @param hash the CRC-32C of all bucket names, keys and values
+/// @param revision the revision of the last change
+/// @param totalKeys the number of keys in all buckets
+/// @param totalBytes the size of the database, without the hash at its end
+/// @param version the version of the database format; empty before etcd 3.6
 public record SnapshotSummary(int hash, long revision, long totalKeys, long totalBytes, String version) {
     public static SnapshotSummary of(Path path) throws IOException {
         try (var file = BoltFile.open(path)) {

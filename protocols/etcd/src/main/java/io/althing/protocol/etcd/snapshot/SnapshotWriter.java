@@ -20,11 +20,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
-/// Writes a store snapshot as etcd's database. Needs memory for the changes of the largest
-/// revision.
+/// Writes a snapshot of the store as an etcd database file. It needs enough memory for the changes
+/// of the largest revision.
 ///
-/// The members are left out, because a restore creates a new cluster. So is the cluster version:
-/// etcd accepts a database without one from 3.4 on.
+/// The members are omitted, because a restore creates a new cluster. The cluster version is omitted
+/// too: etcd 3.4 and later accept a database without it.
 public final class SnapshotWriter {
     /// Version of etcd's database format. etcd before 3.6 ignores it.
     public static final String STORAGE_VERSION = "3.6.0";
@@ -35,7 +35,8 @@ public final class SnapshotWriter {
     private final BoltWriter out;
     private final BooleanSupplier isCancelled;
 
-    /// Revision and place of the last written change.
+    /// The revision of the last written change. `place` is the index of that change within its
+    /// revision.
     private long revision;
 
     private long place;
@@ -46,9 +47,10 @@ public final class SnapshotWriter {
         this.isCancelled = isCancelled;
     }
 
-    /// Writes a new file. If this fails, the caller must delete it.
+    /// Writes the snapshot to a new file. If this fails, the caller must delete the file.
     ///
-    /// @param isCancelled checked regularly; if true, a [CancellationException] is thrown
+    /// @param isCancelled checked regularly. If it returns true, a [CancellationException] is
+    ///     thrown
     public static void write(StoreSnapshot storeSnapshot, Path file, BooleanSupplier isCancelled) throws IOException {
         try (var out = BoltWriter.create(file, BoltWriter.DEFAULT_PAGE_BYTES)) {
             var writer = new SnapshotWriter(storeSnapshot, out, isCancelled);
@@ -89,11 +91,12 @@ public final class SnapshotWriter {
         return record.build().toByteArray();
     }
 
-    /// Changes of one revision are numbered in the order in which they were made.
+    /// Writes all versions of the clients' keys. The changes of one revision are numbered in the
+    /// order in which they were made.
     private void keys() throws IOException {
         storeSnapshot.chargedVersions(KeyspaceId.CLIENTS, this::version);
-        // Readers take the revision from the last record. If no key of clients has it, an empty record
-        // carries it, as after a restore with etcd's `--bump-revision`.
+        // Readers take the store's revision from the last record. If no client key has that revision, add an empty
+        // record with it, as etcd's `--bump-revision` does.
         long present = storeSnapshot.applied().revision();
         if (present > revision) {
             out.put(new RevisionKey(present, 0, false).encode(), new byte[0]);
@@ -138,7 +141,7 @@ public final class SnapshotWriter {
         }
     }
 
-    /// etcd ignores buckets that it does not know. A bucket is omitted if it would be empty.
+    /// Writes one bucket for each state machine module that has keys. etcd ignores these buckets.
     private void modules() throws IOException {
         for (int module : storeSnapshot.modules()) {
             if (storeSnapshot.hasKeys(module)) {

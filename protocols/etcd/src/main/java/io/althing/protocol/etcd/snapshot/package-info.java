@@ -1,5 +1,4 @@
-/// Snapshots in the format of etcd's database file: written from a store snapshot, read into a
-/// store import, summarised.
+/// Writes, reads and summarises snapshot files, which have the format of etcd's database file.
 @NullMarked
 package io.althing.protocol.etcd.snapshot;
 

@@ -18,7 +18,7 @@ import java.util.List;
 ///
 /// An incomplete command stays in the input buffer, where the server counts its memory.
 public final class RespDecoder extends ByteToMessageDecoder {
-    /// The maximum size of a command. It has room for a string of the maximum size, and for its
+    /// The maximum size of a command. It has space for a string of the maximum size, and for its
     /// key.
     @Limit(
             of = "command, or all commands of a transaction",
