@@ -27,7 +27,8 @@ import io.grpc.BindableService;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The objects of the Kubernetes API, their rules and their controllers.
+/// Adds the Kubernetes objects to a member: their state machine, the service that reads and writes
+/// them, and the controllers. The HTTP endpoints are in the Kubernetes protocol module.
 public final class KubernetesFeature implements Feature {
     private static final ProtocolSetting<Integer> HISTORY_MEGABYTES = ProtocolSetting.number(
             "kubernetes-history-megabytes",
@@ -36,7 +37,8 @@ public final class KubernetesFeature implements Feature {
             Integer.MAX_VALUE,
             "MiB of written Kubernetes objects after which the store is compacted to their later half; 0 for never");
 
-    /// How much the feature writes between two compactions; 0 for no compaction.
+    /// The number of bytes of objects that are written between two compactions of the history; 0
+    /// disables compaction.
     public record HistorySize(long bytes) {}
 
     @Override

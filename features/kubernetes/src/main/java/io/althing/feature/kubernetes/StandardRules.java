@@ -22,7 +22,8 @@ import io.althing.node.Member;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Lists the kinds, the checks of writes and the first objects of a member, in the simulator too.
+/// Assembles the [ObjectRules] of a member: the built-in and custom kinds, the chain of admission
+/// checks, and the default roles. The simulator uses the same rules.
 public final class StandardRules {
     private StandardRules() {}
 

@@ -9,7 +9,7 @@ import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import java.util.List;
 
-/// The name and the settings of the protocol.
+/// Registers the Kubernetes protocol with the server: its name, its settings and its port.
 public final class KubernetesProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 6443, "where kubectl and other clients of Kubernetes connect");

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 public record LimitRanges(LocalObjects objects) implements Admission {
     private static final ApiResource TYPE = new ApiResource("", "v1", "limitranges", "LimitRange", true);
 
-    /// Amounts in thousandths; null if the object sets none.
+    /// The request and the limit for one resource, in thousandths of its unit. Each is null if the
+    /// object does not set it.
     private record Amounts(@Nullable Long request, @Nullable Long limit) {
         static Amounts of(JsonNode owner, String resource) {
             return new Amounts(amount(owner, "requests", resource), amount(owner, "limits", resource));
@@ -105,7 +106,9 @@ public record LimitRanges(LocalObjects objects) implements Admission {
         }
     }
 
-    /// Returns the most that a pod uses at one time. Sidecars run beside the containers that follow them.
+    /// Returns a pod's total request or limit for a resource, or null if the pod sets none. The
+    /// total is the peak over time: init containers run one after another, and sidecars keep
+    /// running beside the containers that follow them.
     private static @Nullable Long total(JsonNode spec, String kind, String resource) {
         if (amount(spec, kind, resource) instanceof Long ofPod) {
             return ofPod;

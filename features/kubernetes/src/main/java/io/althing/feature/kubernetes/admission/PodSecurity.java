@@ -18,8 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/// Pod Security admission: applies the levels that the labels of a namespace select to its pods.
-/// A workload is never rejected, because a webhook may still correct its pods. It causes warnings.
+/// Implements Pod Security admission: the labels of a namespace select the security levels for its
+/// pods. Only pods are rejected. A workload such as a Deployment only causes warnings, because a
+/// webhook may still correct its pods.
 public record PodSecurity(LocalObjects objects, ViolationLog log) implements Admission {
     private static final int POD_WARNINGS_MAX = 20;
 
@@ -52,7 +53,9 @@ public record PodSecurity(LocalObjects objects, ViolationLog log) implements Adm
         return CompletableFuture.completedFuture(object);
     }
 
-    /// Controllers must be able to change the labels and finalizers of a pod that is older than the level.
+    /// Returns whether the write updates a pod without changing its images. Such updates are not
+    /// checked, because controllers must be able to change the labels and finalizers of a pod that
+    /// was created before the level was set.
     private static boolean keepsRunningAsBefore(ObjectWrite write, ObjectNode object) {
         return write.type().equals(ApiResource.PODS)
                 && write.old() instanceof ObjectNode old

@@ -65,7 +65,8 @@ record SecurityLevel(String name, String version) {
         return !isPrivileged() && (!version.equals(other.version) || NAMES.indexOf(name) > NAMES.indexOf(other.name));
     }
 
-    /// Returns whether the rules that Kubernetes 1.`minor` has introduced apply.
+    /// Returns whether the rules that were introduced in Kubernetes 1.`minor` apply at this level's
+    /// version.
     boolean isAtLeast(int minor) {
         return version.equals(LATEST) || Integer.parseInt(version.substring("v1.".length())) >= minor;
     }

@@ -10,8 +10,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Checks a pod or a pod template against the Pod Security Standards of Kubernetes 1.34. The reasons
-/// and their order are those of kube-apiserver. The details name the fields.
+/// Checks a pod or a pod template against the Pod Security Standards of Kubernetes 1.34. The
+/// reasons and their order match those of kube-apiserver, and the detail of each violation names
+/// the offending fields.
 final class SecurityStandards {
     private static final int FIELDS_SHOWN_MAX = 5;
     private static final String NET_BIND_SERVICE = "NET_BIND_SERVICE";
@@ -22,7 +23,7 @@ final class SecurityStandards {
             words("name configMap csi downwardAPI emptyDir ephemeral image persistentVolumeClaim projected secret");
     private static final Set<String> SELINUX_TYPES = words("container_t container_init_t container_kvm_t");
 
-    /// The allowed sysctls, by the minor version that has allowed them.
+    /// The allowed sysctls, grouped by the minor version of Kubernetes that first allowed them.
     private static final Map<Integer, Set<String>> SYSCTLS = Map.of(
             0,
             words("kernel.shm_rmid_forced net.ipv4.ip_local_port_range net.ipv4.tcp_syncookies"
@@ -35,7 +36,9 @@ final class SecurityStandards {
             32,
             words("net.ipv4.tcp_rmem net.ipv4.tcp_wmem"));
 
-    /// @param detail the fields, and what is wrong with them
+    /// One violated rule.
+    ///
+    /// @param detail the offending fields, and what is wrong with them
     record Violation(String reason, String detail) {
         @Override
         public String toString() {
@@ -69,7 +72,8 @@ final class SecurityStandards {
         return Set.of(text.split(" "));
     }
 
-    /// A rule is skipped if the level `restricted` has a stricter rule for the same field.
+    /// Checks the rules of the level `baseline`. At the level `restricted`, a rule is skipped if
+    /// that level has a stricter rule for the same field.
     private void baseline() {
         forbid(
                 "forbidden AppArmor profile",
@@ -161,7 +165,8 @@ final class SecurityStandards {
         }
     }
 
-    /// Returns the wrong values of a setting that containers inherit from their pod, and the places that lack it.
+    /// Returns the fields that violate a required setting which containers inherit from their pod:
+    /// all wrong values, and the containers for which neither they nor the pod set it.
     private Stream<ObjectField> unmet(String setting, Predicate<ObjectField> isRight) {
         return Stream.concat(
                 ofAll(setting).filter(each -> each.isSet() && !isRight.test(each)),

@@ -10,13 +10,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Rejects the rules that kube-apiserver itself enforces and Althing does not. If such a rule were
-/// only stored, its author would rely on a protection that does not exist.
+/// Rejects objects with rules that kube-apiserver enforces but Althing does not, such as
+/// ResourceQuotas. If such a rule were silently stored, its author would rely on a protection that
+/// does not exist.
 public final class UnenforcedRules implements Admission {
     /// With this annotation, the author confirms that the object only needs to be stored.
     private static final String CONFIRMATION = "althing.io/unenforced";
 
-    /// @param pointer where an object has the rule
+    /// A kind of rule that Althing does not enforce.
+    ///
+    /// @param pointer the JSON pointer to the rule within an object
     private record Rule(String pointer, String name, String alternative) {}
 
     private static final Map<String, Rule> RULES = Map.of(

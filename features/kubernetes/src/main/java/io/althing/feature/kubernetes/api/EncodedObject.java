@@ -5,13 +5,14 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
-/// An object as JSON and as a tree, each made when it is first needed. Watchers share it, so neither may be
-/// changed. Any thread.
+/// A Kubernetes object in two forms, JSON bytes and a parsed tree. Each form is created when it is
+/// first needed. Watchers share instances, so callers must not modify either form. Thread-safe.
 public final class EncodedObject {
     private volatile byte @Nullable [] json;
     private final @Nullable ObjectNode given;
 
-    /// Weak, because a client that does not read keeps this object, and a tree is many times larger than its JSON.
+    /// The cached tree. The reference is weak, because a slow client can hold this object for long,
+    /// and a tree is many times larger than its JSON.
     private volatile @Nullable WeakReference<ObjectNode> parsed;
 
     public EncodedObject(byte[] json) {
@@ -23,7 +24,7 @@ public final class EncodedObject {
         this.given = tree;
     }
 
-    /// Returns the JSON in one line.
+    /// Returns the object as JSON without line breaks.
     public byte[] json() {
         byte[] known = json;
         if (known == null) {

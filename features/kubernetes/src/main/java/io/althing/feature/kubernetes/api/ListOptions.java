@@ -2,10 +2,11 @@ package io.althing.feature.kubernetes.api;
 
 import org.jspecify.annotations.Nullable;
 
-/// The parameters of a list or a watch, as in the query of a request. An absent text is empty.
+/// The query parameters of a list or a watch. A string parameter that is absent is the empty
+/// string.
 ///
-/// @param limit most objects of a list; 0 for all
-/// @param sendInitialEvents null if it is absent
+/// @param limit the maximum number of objects that a list returns; 0 for no limit
+/// @param sendInitialEvents the parameter of this name; null if it is absent
 public record ListOptions(
         String labelSelector,
         String fieldSelector,
@@ -21,7 +22,9 @@ public record ListOptions(
         return new ListOptions(labelSelector, fieldSelector, "", "", 0, "", null);
     }
 
-    /// @param match empty, `Exact` or `NotOlderThan`
+    /// Returns a copy that reads at a revision.
+    ///
+    /// @param match the `resourceVersionMatch`: empty, `Exact` or `NotOlderThan`
     public ListOptions at(long revision, String match) {
         return new ListOptions(
                 labelSelector, fieldSelector, Long.toString(revision), match, limit, continueToken, sendInitialEvents);

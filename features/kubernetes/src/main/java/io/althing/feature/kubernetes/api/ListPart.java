@@ -6,12 +6,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Some hundred kilobytes of a list. All parts show one revision, and the next one is read only when it is asked
-/// for, so a list of any length takes little memory. A part may be empty although more follow.
+/// One chunk of a list result, with a few hundred kilobytes of objects. All chunks show the same
+/// revision. The next chunk is read only on demand, so a list of any length needs little memory. A
+/// chunk may be empty although more chunks follow.
 ///
-/// @param continueToken in the last part of a list that its limit has cut; otherwise empty
-/// @param remaining with a token and without selectors, about how many objects follow; otherwise 0
-/// @param next null in the last part. It fails with the code 410 if the revision is compacted meanwhile
+/// @param continueToken the token for the next page. It is set only in the last chunk of a list
+///     that was cut off by its limit, and is empty otherwise
+/// @param remaining the approximate number of objects after this page, if there is a token and the
+///     list has no selectors; otherwise 0
+/// @param next reads the next chunk; null in the last chunk. It fails with status 410 if the
+///     revision has been compacted in the meantime
 public record ListPart(
         long revision,
         List<EncodedObject> items,

@@ -6,18 +6,20 @@ import io.althing.feature.kubernetes.resource.Resource;
 import java.util.List;
 import java.util.Optional;
 
-/// Reads this member's own state, which may be old, on the calling thread. Any thread. Objects are in their
-/// stored version and must not be changed.
+/// Reads objects synchronously from this member's local state, which may be stale. Objects are
+/// returned in their stored version and must not be modified. Thread-safe.
 ///
-/// Definitions, webhook configurations, roles and bindings are kept parsed, so reading them costs little.
+/// Custom resource definitions, webhook configurations, roles and bindings are cached in parsed
+/// form, so reading them is cheap.
 public interface LocalObjects {
-    /// Returns objects by namespace and name.
+    /// Returns the objects of a kind, ordered by namespace and name.
     ///
-    /// @param namespace empty for all
+    /// @param namespace the namespace to list; empty for all namespaces
     List<ObjectNode> list(ApiResource type, String namespace);
 
     Optional<ObjectNode> find(ApiResource type, String namespace, String name);
 
-    /// Returns all served resources: the same list as long as no definition changes.
+    /// Returns all served resources. The same list instance is returned until a custom resource
+    /// definition changes.
     List<Resource> resources();
 }

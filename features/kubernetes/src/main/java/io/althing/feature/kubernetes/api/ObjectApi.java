@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The verbs of the API for one user. Any thread; no method blocks. A future fails with an [ApiStatusException],
-/// possibly as
-/// the cause of a `CompletionException`. Arguments and results are never changed. A namespace is empty for a kind
-/// without namespaces, and in lists and watches for all namespaces.
+/// The operations of the Kubernetes API, executed on behalf of one user. Implementations are
+/// thread-safe, and no method blocks.
+///
+/// A future fails with an [ApiStatusException], which may be the cause of a `CompletionException`.
+/// Arguments are not modified, and callers must not modify results. Pass the empty namespace for a
+/// cluster-scoped kind, or to list or watch all namespaces.
 public interface ObjectApi {
     /// The status code with which [PatchType#MIGRATE] fails if the storage version cannot hold all data.
     int WOULD_LOSE_DATA = 412;
@@ -22,14 +24,20 @@ public interface ObjectApi {
         STRATEGIC,
         APPLY,
 
-        /// Changes nothing, and stores the object in the storage version. Only controllers use it.
+        /// Rewrites the object in the storage version without changing its content. Only
+        /// controllers use it.
         MIGRATE
     }
 
+    /// The result of a create, an update or a patch.
+    ///
     /// @param isCreated whether the object did not exist before
     record Written(ObjectNode object, boolean isCreated) {}
 
-    /// @param isGone false while finalizers or a grace period keep the object
+    /// The result of a deletion.
+    ///
+    /// @param isGone whether the object was removed; false if finalizers or a grace period still
+    ///     keep it
     record Deleted(ObjectNode object, boolean isGone) {}
 
     /// Returns all served resources, as this member knows them.
@@ -37,7 +45,8 @@ public interface ObjectApi {
 
     CompletableFuture<ObjectNode> get(ApiResource type, String namespace, String name, String subresource);
 
-    /// With the subresources `binding` and `eviction`, the object is a `Binding` or an `Eviction` with the pod's name.
+    /// Creates an object. For the subresources `binding` and `eviction`, pass a `Binding` or an
+    /// `Eviction` that has the pod's name.
     CompletableFuture<Written> create(ApiResource type, ObjectNode object, WriteOptions options);
 
     CompletableFuture<Written> update(ApiResource type, ObjectNode object, WriteOptions options);
@@ -45,7 +54,9 @@ public interface ObjectApi {
     CompletableFuture<Written> patch(
             ApiResource type, String namespace, String name, PatchType patchType, JsonNode patch, WriteOptions options);
 
-    /// @param deleteOptions a `DeleteOptions` of Kubernetes; may be empty
+    /// Deletes an object, or marks it for deletion if it has finalizers or a grace period.
+    ///
+    /// @param deleteOptions the Kubernetes `DeleteOptions`; may be an empty object
     CompletableFuture<Deleted> delete(
             ApiResource type, String namespace, String name, JsonNode deleteOptions, WriteOptions options);
 
@@ -53,16 +64,18 @@ public interface ObjectApi {
     CompletableFuture<Integer> deleteCollection(
             ApiResource type, String namespace, ListOptions selection, JsonNode deleteOptions, WriteOptions options);
 
-    /// Returns all served resources, with each definition that any member has acknowledged before this call.
+    /// Returns all served resources. Unlike [#resources], the result includes every custom resource
+    /// definition that any member acknowledged before this call.
     CompletableFuture<List<Resource>> latestResources();
 
-    /// Returns a served resource. It fails with the code 404 only if no member serves it.
+    /// Looks up a served resource. It fails with status 404 only if the resource is unknown in the
+    /// whole cluster, not just because this member lags behind.
     CompletableFuture<Resource> resolve(String group, String version, String plural);
 
     /// Returns the first part of a list.
     CompletableFuture<ListPart> list(ApiResource type, String namespace, ListOptions options);
 
-    /// Returns a whole list, which must be small enough for the memory.
+    /// Returns all selected objects in one list. Use it only if they fit into memory.
     default CompletableFuture<List<ObjectNode>> listAll(ApiResource type, String namespace, ListOptions options) {
         return list(type, namespace, options).thenCompose(first -> first.collectInto(new ArrayList<>()));
     }
@@ -70,15 +83,17 @@ public interface ObjectApi {
     /// Opens a watch, which the caller must close.
     CompletableFuture<ObjectWatch> watch(ApiResource type, String namespace, ListOptions options);
 
-    /// Returns the changes of an object that compaction has left, the newest first. The object may be deleted.
+    /// Returns the changes of an object that have not been compacted yet, newest first. This also
+    /// works for a deleted object.
     ///
-    /// @param before only changes before this revision; 0 for all
-    /// @param limit most changes, at least 1. There are fewer if they take more than some megabytes
+    /// @param before return only changes before this revision; 0 for no such bound
+    /// @param limit the maximum number of changes, at least 1. Fewer are returned if they would
+    ///     exceed a few megabytes
     CompletableFuture<List<ObjectChange>> history(
             ApiResource type, String namespace, String name, long before, int limit);
 
-    /// Writes an object again as it was at a revision, except for its status. This is an update with all checks, or a
-    /// creation if the object is deleted.
+    /// Restores an object to its content at a revision, except for its status. The write is an
+    /// ordinary update with all checks, or a creation if the object has been deleted.
     CompletableFuture<Written> restore(
             ApiResource type, String namespace, String name, long revision, WriteOptions options);
 }

@@ -5,24 +5,27 @@ import io.althing.feature.kubernetes.object.UserInfo;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.controller.ControllerContext;
 
-/// The ways to the objects at one member. Any thread. None of them checks a permission: see `rbac`.
+/// The entry point to the Kubernetes objects at one member. The APIs that it returns do not check
+/// permissions; the caller does that with the package `rbac`. Thread-safe.
 public interface ObjectApis {
-    /// Returns those of a running member.
+    /// Returns the instance of a running member.
     static ObjectApis of(ProtocolContext context) {
         return context.shared(ObjectApis.class, _ -> {
             throw new IllegalStateException("the feature kubernetes has not started");
         });
     }
 
-    /// Returns the API for a client. Its requests wait in a bounded queue, in which users take turns, and its
-    /// futures complete on threads that may compute but must not wait. Costs nothing.
+    /// Returns the API for a client's requests. The requests wait in a bounded queue that serves
+    /// users in turn. The futures complete on threads on which callbacks may compute but must not
+    /// block. This call is cheap.
     ObjectApi forUser(UserInfo user);
 
-    /// Returns the API for a controller. All work runs on its scheduler, and its writes are refused once another
-    /// member leads. Costs nothing.
+    /// Returns the API for a controller. All its work runs on the controller's scheduler, and its
+    /// writes are rejected once another member becomes the leader. This call is cheap.
     ObjectApi forController(ControllerContext context);
 
-    /// Returns about how many bytes of heap an object takes as a tree; 0 if this member does not have it.
+    /// Estimates the bytes of heap that an object needs as a parsed tree. Returns 0 if this member
+    /// does not have the object.
     long memoryOf(ApiResource storedType, String namespace, String name);
 
     LocalObjects local();

@@ -3,13 +3,15 @@ package io.althing.feature.kubernetes.api;
 import io.althing.feature.kubernetes.object.ObjectKey;
 import java.util.function.Predicate;
 
-/// Faults that a test injects at one member. They concern clients, not controllers. Any thread.
+/// Lets a test inject faults at one member. The faults affect clients, but not controllers.
+/// Thread-safe.
 public interface ObjectFaults {
     /// Ends all open watches with the code 410, as a compaction would, and returns how many there were.
     int expireWatches();
 
-    /// Refuses the next update, patch or deletion of an object with the code 409, as a concurrent write would.
+    /// Rejects the next update, patch or deletion of an object with status 409, as if a concurrent
+    /// write had come first.
     ///
-    /// @param objects chooses the objects whose write may be refused
+    /// @param objects selects the objects whose write may be rejected
     void conflictOnNextWrite(Predicate<ObjectKey> objects);
 }

@@ -3,8 +3,8 @@ package io.althing.feature.kubernetes.api;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// An open watch. It reads the next events only when it is asked for them, so a slow client holds no memory.
-/// Any thread.
+/// An open watch. It reads events only when [#next] is called, so no events are buffered for a slow
+/// client. Thread-safe.
 public interface ObjectWatch extends AutoCloseable {
     enum EventType {
         ADDED,
@@ -15,11 +15,12 @@ public interface ObjectWatch extends AutoCloseable {
 
     record Event(EventType type, EncodedObject object) {}
 
-    /// Returns at least one event. Call it again only after its result. It fails with the code 410 if the next
-    /// changes are compacted, and may never complete after [#close].
+    /// Returns the next events, at least one. Call it again only after the previous future has
+    /// completed. The future fails with status 410 if the next changes have been compacted, and may
+    /// never complete after [#close].
     CompletableFuture<List<Event>> next();
 
-    /// Causes a bookmark as soon as all changes are delivered.
+    /// Requests a bookmark event, which is sent as soon as all pending changes have been delivered.
     void requestBookmark();
 
     @Override

@@ -2,11 +2,12 @@ package io.althing.feature.kubernetes.api;
 
 import java.util.function.Consumer;
 
-/// The options of a creation, an update or a patch.
+/// The options of a create, an update or a patch.
 ///
-/// @param subresource such as `status` or `scale`; empty for the object itself
-/// @param isForced whether server-side apply takes fields from other managers
-/// @param warnings takes texts for the header `Warning`
+/// @param subresource the subresource to write, such as `status` or `scale`; empty for the object
+///     itself
+/// @param isForced whether server-side apply takes over conflicting fields from other managers
+/// @param warnings receives the texts for the response header `Warning`
 public record WriteOptions(
         String subresource,
         String fieldManager,
@@ -14,7 +15,8 @@ public record WriteOptions(
         boolean isDryRun,
         boolean isForced,
         Consumer<String> warnings) {
-    /// What happens with a field that the schema does not have.
+    /// How a write treats a field that the schema does not declare: drop it, drop it with a
+    /// warning, or fail.
     public enum FieldValidation {
         IGNORE,
         WARN,

@@ -1,4 +1,5 @@
-/// The verbs of the API, as protocols and controllers call them.
+/// The Java interface to Kubernetes objects (get, list, watch, create, update, patch and delete),
+/// which protocols and controllers call.
 @NullMarked
 package io.althing.feature.kubernetes.api;
 

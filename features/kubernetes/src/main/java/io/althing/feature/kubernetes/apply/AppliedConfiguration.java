@@ -13,8 +13,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Checks that an applied configuration fits its schema. Unlike other writes, an apply never drops
-/// an unknown field, as its manager would own a field that does not exist.
+/// Checks that an applied configuration matches its schema. Unlike other writes, an apply rejects
+/// an unknown field instead of dropping it, because its manager would otherwise own a field that
+/// does not exist.
 final class AppliedConfiguration {
     private final List<String> steps = new ArrayList<>();
     private final JsonNode config;
@@ -23,9 +24,10 @@ final class AppliedConfiguration {
         this.config = config;
     }
 
-    /// Returns a copy of the configuration.
+    /// Checks a configuration, and returns a copy of it.
     ///
-    /// @throws ApiStatusException 400 with the path of the first value that does not fit
+    /// @throws ApiStatusException 400 with the path of the first value that does not match the
+    ///     schema
     static ObjectNode checked(JsonNode config, String apiVersion, String kind, TypeSchema schema) {
         if (!config.path("apiVersion").asText().equals(apiVersion)
                 || !config.path("kind").asText().equals(kind)) {

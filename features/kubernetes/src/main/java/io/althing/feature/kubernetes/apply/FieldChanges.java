@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The paths in which two states of an object differ.
+/// The field paths in which two versions of an object differ.
 ///
-/// @param written those that were added or got another value
+/// @param written the paths that were added or have a new value
 record FieldChanges(FieldSet written, FieldSet removed) {
     static FieldChanges between(JsonNode before, JsonNode after, TypeSchema schema, List<List<String>> ignoredFields) {
         return new FieldChanges(
@@ -18,7 +18,8 @@ record FieldChanges(FieldSet written, FieldSet removed) {
                 news(after, before, schema, false).withoutFields(ignoredFields));
     }
 
-    /// Returns the paths that only `to` has, and if asked for, those with another value.
+    /// Returns the paths that `to` has and `from` lacks. With `withChanged`, it also returns the
+    /// paths whose values differ.
     private static FieldSet news(@Nullable JsonNode from, JsonNode to, TypeSchema schema, boolean withChanged) {
         if (to.equals(from)) {
             return FieldSet.EMPTY;
@@ -45,7 +46,8 @@ record FieldChanges(FieldSet written, FieldSet removed) {
         return parts.build(from == null || (withChanged && isReplaced));
     }
 
-    /// Items with the same keys, which updates may write, are owned as one value.
+    /// Compares the list items that have one key. An update may write several items with the same
+    /// key; these are owned together, as one value.
     private static FieldSet newsOfItem(List<JsonNode> from, List<JsonNode> to, TypeSchema schema, boolean withChanged) {
         if (to.size() == 1) {
             return news(from.size() == 1 ? from.getFirst() : null, to.getFirst(), schema, withChanged);

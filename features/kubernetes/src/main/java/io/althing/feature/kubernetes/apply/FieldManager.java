@@ -20,12 +20,14 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Records which fields one write sets, in `metadata.managedFields`, and does server-side apply.
+/// Performs the field management for one write: it records the fields that the write sets in
+/// `metadata.managedFields`, and it implements server-side apply.
 ///
-/// The fields of a manager are paths in the version that it used. The stages that the methods return
-/// are complete at once, unless such a version needs a conversion webhook.
+/// The fields of a manager are recorded as paths in the API version that the manager used. The
+/// returned stages are already complete, unless converting to such a version needs a conversion
+/// webhook.
 public final class FieldManager {
-    /// What the server sets, and no manager owns.
+    /// The fields that the server sets, which no manager can own.
     private static final FieldSet UNOWNED = unowned();
 
     private final Resource resource;
@@ -36,9 +38,10 @@ public final class FieldManager {
     private final String now;
     private final List<Resource> served;
 
-    /// @param resource in the version of the request
-    /// @param subresource empty for the object itself. For `scale`, objects are still the whole ones
-    /// @param served all resources, among them the other versions of this one
+    /// @param resource the resource in the version of the request
+    /// @param subresource the subresource that is written; empty for the object itself. Even for
+    ///     `scale`, the live object and the result are whole objects
+    /// @param served all served resources, which include the other versions of this resource
     public FieldManager(Resource resource, String subresource, String manager, long nowMillis, List<Resource> served) {
         this.resource = resource;
         this.schema = resource.schema();
@@ -68,11 +71,13 @@ public final class FieldManager {
                 .build(false);
     }
 
-    /// Gives the manager the fields that a creation, an update or a patch changes. A client may send
-    /// other managed fields than the stored ones, and `[{}]` to clear them.
+    /// Makes the manager the owner of the fields that a create, an update or a patch changes. A
+    /// client may replace the stored managed fields by sending others, or clear them by sending
+    /// `[{}]`.
     ///
-    /// @param live null for a creation
-    /// @param object decoded and with defaults. It gets the managed fields, and is the result
+    /// @param live the stored object; null for a creation
+    /// @param object the new object, decoded and with defaults. Its managed fields are set in
+    ///     place, and it is the result
     public CompletionStage<ObjectNode> update(@Nullable ObjectNode live, ObjectNode object) {
         JsonNode stored = live == null ? MissingNode.getInstance() : managedFields(live);
         JsonNode sent = managedFields(object);
@@ -101,12 +106,13 @@ public final class FieldManager {
         });
     }
 
-    /// Returns a new object with the configuration applied, decoded, with defaults and managed fields.
-    /// Fails with 409 if it would change fields of other managers.
+    /// Applies a configuration, and returns the result as a new object that is decoded and has
+    /// defaults and managed fields. Unless it is forced, it fails with status 409 if it would
+    /// change fields of other managers.
     ///
-    /// @param live null for a creation
-    /// @param sent for the subresource `scale`, a `Scale`
-    /// @throws ApiStatusException 400 if the configuration does not fit the schema
+    /// @param live the stored object; null for a creation
+    /// @param sent the applied configuration; a `Scale` for the subresource `scale`
+    /// @throws ApiStatusException 400 if the configuration does not match the schema
     public CompletionStage<ObjectNode> apply(@Nullable ObjectNode live, JsonNode sent, boolean isForced) {
         ObjectNode config = subresource.equals("scale")
                 ? fromScale(sent)
@@ -143,7 +149,7 @@ public final class FieldManager {
                 ObjectNode result = schema.decode(pruned, _ -> {});
                 resource.setDefaults(result);
                 FieldSet fields = own.fields().minus(UNOWNED);
-                // A new time alone would make a write of an apply that changes nothing.
+                // Keep the old time if nothing else changes. A new time would turn a no-op apply into a write.
                 boolean isUnchanged = pruned.equals(before)
                         || (fields.isSameAs(last.fields())
                                 && schema.decode(result, _ -> {}).equals(before));
@@ -195,7 +201,8 @@ public final class FieldManager {
                 _ -> {});
     }
 
-    /// The result shares its other parts with the object.
+    /// Returns a shallow copy of an object without `managedFields`. All other parts are shared with
+    /// the original.
     private static ObjectNode withoutOwners(ObjectNode object) {
         ObjectNode copy = ObjectJson.object().setAll(object);
         if (object.get("metadata") instanceof ObjectNode metadata) {
@@ -204,7 +211,8 @@ public final class FieldManager {
         return copy;
     }
 
-    /// Returns the fields that this endpoint does not write.
+    /// Returns the fields that a write to this subresource cannot change, such as `spec` for a
+    /// write to `status`.
     private List<List<String>> ignoredFields() {
         if (!subresource.equals("status")) {
             return subresource.isEmpty() && resource.hasStatus() ? List.of(List.of("status")) : List.of();
@@ -224,8 +232,9 @@ public final class FieldManager {
                         .findFirst();
     }
 
-    /// Returns the changes in the version of each manager. One that is no longer served is taken to
-    /// have the paths of this version.
+    /// Computes the changed paths in each API version that a manager has used, and returns them as
+    /// a function of the version. A version that is no longer served is assumed to have the same
+    /// paths as the version of the request.
     private CompletionStage<Function<String, FieldChanges>> changes(
             ObjectNode live, ObjectNode object, FieldOwners owners) {
         List<ObjectNode> both = List.of(withoutOwners(live), withoutOwners(object));
@@ -245,8 +254,9 @@ public final class FieldManager {
         return done.thenApply(_ -> apiVersion -> others.getOrDefault(apiVersion, here));
     }
 
-    /// Returns the fields of an earlier apply. If it used another version, they are those that the
-    /// object loses here when it is pruned there.
+    /// Returns the fields of the manager's previous apply as paths in the version of the request.
+    /// If that apply used another version, the object is converted, pruned and converted back, and
+    /// the result is the paths that changed.
     private CompletionStage<FieldSet> inThisVersion(ManagedEntry last, ObjectNode merged, FieldOwners owners) {
         Resource other = otherVersion(last.apiVersion()).orElse(null);
         if (other == null) {

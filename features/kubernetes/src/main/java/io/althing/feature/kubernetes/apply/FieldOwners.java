@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// The managers of one object with their fields, while one write changes them.
+/// A mutable working copy of the `managedFields` of one object, used during one write.
 final class FieldOwners {
     @Limit(of = "managers that update one Kubernetes object", beyond = "the oldest become `ancient-changes`")
     private static final int UPDATERS_MAX = 10;
@@ -36,12 +36,13 @@ final class FieldOwners {
         return List.copyOf(entries.values());
     }
 
-    /// Returns the entry with the identity of this one, or this one.
+    /// Returns the stored entry that has the same identity as the argument, or the argument if
+    /// there is none.
     ManagedEntry find(ManagedEntry like) {
         return entries.getOrDefault(like.identity(), like);
     }
 
-    /// Removes an entry that has no fields.
+    /// Adds or replaces an entry. An entry without fields is removed instead.
     void put(ManagedEntry entry) {
         if (entry.fields().isEmpty()) {
             entries.remove(entry.identity());
@@ -50,7 +51,8 @@ final class FieldOwners {
         }
     }
 
-    /// Returns the fields of the chosen managers. Halving keeps the work low for many managers.
+    /// Returns the union of the fields of the chosen managers. The sets are merged pairwise, which
+    /// stays fast for many managers.
     FieldSet owned(Predicate<ManagedEntry> chosen) {
         return union(entries.values().stream().filter(chosen).toList());
     }
@@ -62,9 +64,9 @@ final class FieldOwners {
         return union(some.subList(0, some.size() / 2)).union(union(some.subList(some.size() / 2, some.size())));
     }
 
-    /// Takes what a write has written or removed from all managers.
+    /// Removes the fields that a write has changed or deleted from the sets of all managers.
     ///
-    /// @param changes for each version that a manager uses
+    /// @param changes returns the changes for each API version that a manager uses
     void release(Function<String, FieldChanges> changes) {
         for (ManagedEntry entry : all()) {
             FieldChanges change = changes.apply(entry.apiVersion());
@@ -72,8 +74,10 @@ final class FieldOwners {
         }
     }
 
-    /// @param allowed the fields that may be taken from their managers
-    /// @throws ApiStatusException 409 if other written fields have a manager
+    /// Rejects a write that changes fields which belong to a manager.
+    ///
+    /// @param allowed the fields that may be taken over without a conflict
+    /// @throws ApiStatusException 409 with the list of conflicts
     void refuseConflicts(Function<String, FieldChanges> changes, FieldSet allowed) {
         List<FieldError> causes = new ArrayList<>();
         List<String> lines = new ArrayList<>();
@@ -98,7 +102,8 @@ final class FieldOwners {
         }
     }
 
-    /// Joins the oldest updates of each version until few enough are left.
+    /// Merges the oldest `Update` entries of each version into an entry `ancient-changes`, to keep
+    /// their number within [#UPDATERS_MAX].
     void joinOldUpdates() {
         List<ManagedEntry> updates = entries.values().stream()
                 .filter(entry -> !entry.isApply())

@@ -10,14 +10,15 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A set of paths into an object, which never changes. It is kept in the form `FieldsV1`, so a write
-/// neither parses nor rebuilds the sets that it does not touch: each key is a step (see [FieldStep]),
-/// and a path is in the set if it ends at an empty node or at one with the key `.`.
+/// An immutable set of field paths. It is kept in the JSON form `FieldsV1`, so a write need not
+/// parse or rebuild the sets that it does not touch. In that form each key is one step of a path
+/// (see [FieldStep]). A path is in the set if it ends at an empty node, or at a node that has the
+/// key `.`.
 final class FieldSet {
     static final FieldSet EMPTY = new FieldSet(null);
     private static final String SELF = ".";
 
-    /// The set of only the empty path.
+    /// The set that contains only the empty path: a value itself, without any of its children.
     static final FieldSet LEAF = new FieldSet(ObjectJson.object());
 
     private final @Nullable JsonNode node;
@@ -26,7 +27,7 @@ final class FieldSet {
         this.node = node;
     }
 
-    /// Collects the sets below one place.
+    /// Builds the set for one node from the sets of its children.
     static final class Builder {
         private final Map<String, JsonNode> children = new TreeMap<>();
 
@@ -39,7 +40,9 @@ final class FieldSet {
             return this;
         }
 
-        /// @param hasSelf whether the place itself is in the set
+        /// Returns the set.
+        ///
+        /// @param hasSelf whether the node itself is in the set, in addition to its children
         FieldSet build(boolean hasSelf) {
             if (children.isEmpty()) {
                 return hasSelf ? LEAF : EMPTY;
@@ -139,7 +142,7 @@ final class FieldSet {
         return rest.build(hasSelf() && !subset.hasSelf());
     }
 
-    /// Returns the set without the fields at these paths, and all that is below them.
+    /// Returns a copy of the set without the given fields and everything below them.
     FieldSet withoutFields(List<List<String>> paths) {
         FieldSet rest = this;
         for (List<String> path : paths) {
@@ -158,7 +161,8 @@ final class FieldSet {
                 .build(hasSelf());
     }
 
-    /// Adds paths such as `.spec.ports[port=80].name` until the list has `max`, shorter ones first.
+    /// Adds the paths of this set to a list in readable form, such as `.spec.ports[port=80].name`,
+    /// until the list has `max` entries. Parents come before their children.
     void describe(String prefix, List<String> paths, int max) {
         List<String> steps = steps();
         for (String step : steps) {

@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The steps of a path in `FieldsV1`: `f:name` to a field, `k:{"name":"a"}` to the item of a list
-/// with these keys, and `v:"a"` to the item of a set. The schema says which values have parts with
-/// owners of their own.
+/// Builds and parses the steps of a path in `FieldsV1`. The step `f:name` leads to a field,
+/// `k:{"name":"a"}` to the list item with these keys, and `v:"a"` to an item of a set. The schema
+/// decides whether a value is owned as a whole or part by part.
 final class FieldStep {
-    /// The step to an item that has none of its keys.
+    /// The step to a list item in which all key fields are missing.
     static final String NO_KEYS = "k:{}";
 
     private static final int SHOWN_MAX = 400;
@@ -25,7 +25,7 @@ final class FieldStep {
         return "f:" + name;
     }
 
-    /// Returns the name that a step to a field has; null for other steps.
+    /// Returns the field name of a step `f:name`, or null for other kinds of step.
     static @Nullable String nameOf(String step) {
         return step.startsWith("f:") ? step.substring(2) : null;
     }
@@ -59,7 +59,8 @@ final class FieldStep {
         };
     }
 
-    /// Returns the step to each item. A key that an item lacks counts with its default.
+    /// Returns the step to each item of a list. If an item lacks a key field, the field's default
+    /// is used.
     static List<String> items(JsonNode list, TypeSchema schema) {
         List<String> keys = ObjectJson.texts(schema.keyword("x-kubernetes-list-map-keys"));
         if (keys.isEmpty() && schema.keyword("x-kubernetes-patch-merge-key").isTextual()) {
@@ -101,7 +102,7 @@ final class FieldStep {
         return quoted.append('"').toString();
     }
 
-    /// Returns `.name`, `[name="a"]` or `[="a"]`.
+    /// Returns a step in the readable form of error messages: `.name`, `[name="a"]` or `[="a"]`.
     static String describe(String step) {
         String rest = step.substring(2);
         String text = switch (step.charAt(0)) {

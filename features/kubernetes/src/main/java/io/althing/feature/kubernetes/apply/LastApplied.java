@@ -9,8 +9,9 @@ import io.althing.feature.kubernetes.schema.TypeSchema;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// The annotation of kubectl's client-side apply. It lets kubectl change to server-side apply without
-/// conflicts with its own earlier writes, and back again.
+/// Handles the annotation `last-applied-configuration` of kubectl's client-side apply. With it,
+/// kubectl can switch to server-side apply without conflicting with its own earlier writes, and can
+/// later switch back.
 final class LastApplied {
     static final String MANAGER = "kubectl";
     private static final String ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration";
@@ -18,7 +19,7 @@ final class LastApplied {
 
     private LastApplied() {}
 
-    /// Returns the fields that still have the value that the annotation has.
+    /// Returns the fields whose live value still equals the value in the annotation.
     static FieldSet unchangedFields(ObjectNode live, TypeSchema schema) {
         try {
             JsonNode last = AppliedConfiguration.checked(
@@ -31,12 +32,13 @@ final class LastApplied {
                     .minus(changes.written())
                     .minus(changes.removed());
         } catch (ApiStatusException e) {
-            // Without a usable annotation, all conflicts count.
+            // The annotation is missing or invalid, so no field is exempt from conflicts.
             return FieldSet.EMPTY;
         }
     }
 
-    /// Writes the configuration into the annotation, if the object has it. Changes the object.
+    /// Updates the annotation to the given configuration, if the object has the annotation. The
+    /// object is modified in place.
     static void renew(ObjectNode object, ObjectNode config) {
         if (Metadata.annotation(object, ANNOTATION).isEmpty()) {
             return;

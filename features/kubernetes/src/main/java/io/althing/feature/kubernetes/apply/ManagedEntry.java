@@ -6,9 +6,10 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import java.util.Comparator;
 import java.util.List;
 
-/// One item of `metadata.managedFields`.
+/// One entry of `metadata.managedFields`.
 ///
-/// @param time in RFC 3339 and UTC, so that texts sort as times do; empty for none
+/// @param time the time of the write in RFC 3339 and UTC, so that sorting the texts sorts by time;
+///     empty for none
 record ManagedEntry(
         String manager, boolean isApply, String apiVersion, String subresource, String time, FieldSet fields) {
     static final Comparator<ManagedEntry> ORDER = Comparator.comparing(ManagedEntry::operation)
@@ -38,8 +39,9 @@ record ManagedEntry(
         return isApply ? "Apply" : "Update";
     }
 
-    /// A manager that applies is the same in all versions; one that updates has an entry for each.
-    /// The texts sort as Kubernetes lists conflicts.
+    /// Returns the key that identifies this entry. A manager has one `Apply` entry for all API
+    /// versions, but one `Update` entry for each version. The keys sort in the order in which
+    /// Kubernetes lists conflicts.
     String identity() {
         return manager + "\0" + operation() + "\0" + (isApply ? "" : apiVersion) + "\0" + subresource + "~";
     }
@@ -52,7 +54,7 @@ record ManagedEntry(
         return new ManagedEntry(manager, isApply, apiVersion, subresource, otherTime, fields);
     }
 
-    /// Returns the manager as the text of a conflict names it.
+    /// Returns the description of the manager for a conflict message.
     String describe() {
         return FieldStep.quoted(manager)
                 + (subresource.isEmpty() ? "" : " with subresource " + FieldStep.quoted(subresource))

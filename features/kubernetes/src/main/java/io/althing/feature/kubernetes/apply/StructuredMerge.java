@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Merges an applied configuration into an object, and removes what its manager no longer applies.
-/// Results share parts with the arguments.
+/// Merges an applied configuration into an object, and removes the fields that its manager no
+/// longer applies. Results share subtrees with the arguments.
 final class StructuredMerge {
     private StructuredMerge() {}
 
-    /// Returns the paths that a manager owns who applies this value.
+    /// Returns the paths that a manager owns after it has applied this value.
     static FieldSet fieldsOf(JsonNode value, TypeSchema schema) {
         var parts = new FieldSet.Builder();
         if (FieldStep.hasFields(value, schema)) {
@@ -63,8 +63,9 @@ final class StructuredMerge {
         return live.isArray() && FieldStep.hasItems(config, schema) ? mergeItems(live, config, schema) : config;
     }
 
-    /// The applied items get the order of the configuration. The others keep their order, and come
-    /// before the applied ones that the live list does not have at that place.
+    /// Merges two lists item by item. The applied items take the order of the configuration. Items
+    /// that exist only in the live list keep their order, and come before applied items that are
+    /// new at that position.
     private static ArrayNode mergeItems(JsonNode live, JsonNode config, TypeSchema schema) {
         List<String> liveSteps = FieldStep.items(live, schema);
         List<String> configSteps = FieldStep.items(config, schema);
@@ -105,7 +106,7 @@ final class StructuredMerge {
         FieldSet all = withParents(fieldsOf(merged, schema), schema);
         FieldSet untouched = remaining(merged, before, schema);
         FieldSet kept = remaining(merged, all.minus(untouched.union(withParents(owned, schema))), schema);
-        // Fields without an owner, such as defaults, only go with their parent.
+        // A field without an owner, such as a default, is removed only together with its parent.
         return remove(merged, all.minus(kept).intersection(before), schema);
     }
 
@@ -113,7 +114,8 @@ final class StructuredMerge {
         return withParents(fieldsOf(remove(value, removed, schema), schema), schema);
     }
 
-    /// Adds each declared field of which the set has a part.
+    /// Returns the set extended by parents: each declared field is added if the set contains a path
+    /// below it.
     private static FieldSet withParents(FieldSet set, TypeSchema schema) {
         var parts = new FieldSet.Builder();
         for (String step : set.steps()) {
@@ -124,7 +126,8 @@ final class StructuredMerge {
         return parts.build(set.hasSelf());
     }
 
-    /// Returns a null node for an object or a list of which nothing is left.
+    /// Returns a value without the given paths. An object or a list that becomes empty is returned
+    /// as a null node.
     private static JsonNode remove(JsonNode value, FieldSet removed, TypeSchema schema) {
         if (removed.isEmpty() || !value.isContainerNode()) {
             return value;
@@ -153,7 +156,8 @@ final class StructuredMerge {
         return rest.isEmpty() ? NullNode.getInstance() : rest;
     }
 
-    /// Gives the owner of a part the whole value where the schema has become atomic.
+    /// Adapts a set to a changed schema. Where a value has become atomic, the owner of a part of it
+    /// becomes the owner of the whole value.
     static FieldSet fitted(FieldSet set, TypeSchema schema) {
         List<String> steps = set.steps();
         if (steps.isEmpty() || FieldStep.isAtomic(schema)) {

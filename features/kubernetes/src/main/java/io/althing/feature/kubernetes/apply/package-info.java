@@ -1,4 +1,5 @@
-/// Server-side apply, and the record of which manager owns which field.
+/// Implements server-side apply, and maintains `metadata.managedFields`, which records the manager
+/// that owns each field.
 @NullMarked
 package io.althing.feature.kubernetes.apply;
 

@@ -6,12 +6,13 @@ import io.althing.feature.kubernetes.schema.ValueBudget;
 import io.althing.feature.kubernetes.schema.ValuePath;
 import java.util.function.Consumer;
 
-/// What the readers of JSON and YAML share while they build a tree: its limits, and the report of
-/// fields that are given twice.
+/// The state that the JSON and YAML parsers keep while they build a tree. It enforces the limits on
+/// size and depth, and reports duplicate fields.
 final class BodyTree {
     private static final int PROBLEMS_MAX = 100;
 
-    /// The levels that hold an object's managed fields, which are as deep as the object.
+    /// The extra nesting that is allowed for managed fields. They mirror the whole object, but
+    /// begin four levels below its root.
     private static final int MANAGED_FIELDS_DEPTH = 4;
 
     final ValuePath path = new ValuePath();
@@ -28,7 +29,7 @@ final class BodyTree {
         budget.checkDepth(path.depth() - MANAGED_FIELDS_DEPTH);
     }
 
-    /// Sets the field at which the path is.
+    /// Sets a field, and reports it under the current path if it is a duplicate.
     void put(ObjectNode object, String name, JsonNode value) {
         if (object.replace(name, value) != null && problemCount++ < PROBLEMS_MAX) {
             problems.accept("duplicate field \"" + path + "\"");

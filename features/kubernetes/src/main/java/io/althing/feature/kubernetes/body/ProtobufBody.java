@@ -27,14 +27,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Reads a built-in kind from protobuf, by the published numbers of its fields. The body is `k8s`, a
-/// zero byte, and an envelope with the kind and the object.
+/// Decodes a built-in kind from protobuf, using the field numbers that Kubernetes publishes. The
+/// body consists of `k8s`, a zero byte, and an envelope with the kind and the object.
 final class ProtobufBody {
     private static final byte[] MAGIC = {'k', '8', 's', 0};
 
     private final ValueBudget budget = new ValueBudget("the body");
 
-    /// One occurrence of a field, which has a number or bytes by its wire type.
+    /// One occurrence of a field in a message. Depending on its wire type, its value is a number or
+    /// bytes.
     private record Occurrence(long number, ByteString bytes, boolean hasBytes) {
         static final Occurrence ABSENT = new Occurrence(0, ByteString.EMPTY, true);
     }
@@ -80,7 +81,8 @@ final class ProtobufBody {
         return schema.decode(object.put("apiVersion", type.text(1)).put("kind", type.text(2)), _ -> {});
     }
 
-    /// The parts share the memory of the message, so nesting does not multiply it.
+    /// Splits a message into its fields. The fields share the message's memory, so nested messages
+    /// are not copied.
     private Message split(ByteString bytes) throws IOException {
         Map<Integer, List<Occurrence>> fields = new HashMap<>();
         CodedInputStream input = bytes.newCodedInput();
@@ -184,7 +186,8 @@ final class ProtobufBody {
         return value.last(1).number == 0 ? LongNode.valueOf(value.last(2).number) : TextNode.valueOf(value.text(3));
     }
 
-    /// Reads embedded JSON, or one of the three unions in the schema of a custom resource.
+    /// Decodes a value without a fixed type: embedded JSON, or one of the three union types in the
+    /// schema of a custom resource definition.
     private JsonNode untyped(Message value, String name, int depth) throws IOException {
         if (!name.startsWith(PublishedDefinitions.CUSTOM_SCHEMA)) {
             ByteString json = value.last(1).bytes;

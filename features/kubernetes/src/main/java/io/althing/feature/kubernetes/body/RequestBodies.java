@@ -19,12 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Reads the body of a request into a tree. Each method throws an [ApiStatusException]: 400 if the
-/// body is malformed, and 413 beyond the limits of [ValueBudget].
+/// Parses the body of a request into a JSON tree. Each method throws an [ApiStatusException] with
+/// status 400 if the body is malformed, and with status 413 if it exceeds the limits of
+/// [ValueBudget].
 public final class RequestBodies {
     private RequestBodies() {}
 
-    /// @param problems takes texts such as `duplicate field "spec.x"`; the last value counts
+    /// Parses a JSON body. If a field occurs twice, its last value is used.
+    ///
+    /// @param problems receives messages such as `duplicate field "spec.x"`
     public static JsonNode json(byte[] body, Consumer<String> problems) {
         try (JsonParser parser = ObjectJson.MAPPER.createParser(body)) {
             var tree = new BodyTree(problems);
@@ -40,13 +43,13 @@ public final class RequestBodies {
         }
     }
 
-    /// Reads the first document of YAML, which may be JSON.
+    /// Parses the first document of a YAML body. JSON is accepted too.
     ///
-    /// @param problems as for [#json]
+    /// @param problems receives messages about duplicate fields, as in [#json]
     public static JsonNode yaml(byte[] body, Consumer<String> problems) {
         String text = new String(body, StandardCharsets.UTF_8);
         if (text.stripLeading().startsWith("{")) {
-            // Most clients send JSON, for which the other parser is many times slower.
+            // Most clients send JSON, so try the JSON parser first. The YAML parser is many times slower.
             List<String> found = new ArrayList<>();
             try {
                 JsonNode value = json(body, found::add);

@@ -27,12 +27,13 @@ import org.snakeyaml.engine.v2.parser.Parser;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
-/// Builds a tree from the events of YAML. Scalars are read by the rules of YAML 1.1, as in
+/// Builds a JSON tree from the events of a YAML parser. Scalars follow the rules of YAML 1.1, as in
 /// Kubernetes: `yes` is true, and `0644` is octal.
 final class YamlBody {
     private static final int NUMBER_LENGTH_MAX = 100;
 
-    /// The parser copies a long scalar each time that it fills its buffer.
+    /// The parser's buffer size. It is large, because the parser copies a long scalar each time it
+    /// refills the buffer.
     private static final int BUFFER_CHARACTERS = 1 << 15;
 
     private static final Pattern INTEGER = Pattern.compile("[+-]?(0x[0-9a-fA-F]+|0o?[0-7]+|\\d+)");

@@ -15,7 +15,8 @@ public final class BuiltinResources {
 
     private BuiltinResources() {}
 
-    /// Returns all but the definitions of custom resources and the reviews. A group's preferred version comes first.
+    /// Returns all built-in resources, except for CustomResourceDefinition and the review kinds.
+    /// The preferred version of a group comes first.
     public static List<Resource> all() {
         return ALL;
     }

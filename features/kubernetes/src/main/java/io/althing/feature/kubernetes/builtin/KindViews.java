@@ -7,9 +7,11 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.schema.TypeSchema;
 import java.util.List;
 
-/// Converts objects of the two built-in kinds that are served in two forms.
+/// Converts the two built-in kinds that are served in two API versions: Event and
+/// HorizontalPodAutoscaler.
 final class KindViews {
-    /// The fields of a core event, each followed by its name in `events.k8s.io`.
+    /// Pairs of names: a field of a core Event, followed by the name of that field in
+    /// `events.k8s.io`.
     private static final List<String> EVENT_FIELDS = List.of(
             "message",
             "note",

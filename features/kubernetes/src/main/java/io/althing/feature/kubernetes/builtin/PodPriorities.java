@@ -21,7 +21,8 @@ public final class PodPriorities implements Admission {
     private static final ApiResource CLASSES =
             new ApiResource("scheduling.k8s.io", "v1", "priorityclasses", "PriorityClass", false);
 
-    /// Charts name these two, which each cluster of Kubernetes has.
+    /// The priorities of the two system classes. Every Kubernetes cluster has them, so Helm charts
+    /// use them without creating them.
     private static final Map<String, Long> SYSTEM =
             Map.of("system-cluster-critical", 2_000_000_000L, "system-node-critical", 2_000_001_000L);
 

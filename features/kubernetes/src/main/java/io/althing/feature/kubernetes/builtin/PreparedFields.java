@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Sets the fields that the server decides, in a write of the object itself.
+/// Sets the fields that the server controls, such as the initial status of a pod. It runs for
+/// writes of the object itself, not of a subresource.
 final class PreparedFields {
     private static final int NODE_FAILURE_TOLERATION_SECONDS = 300;
 
@@ -33,7 +34,8 @@ final class PreparedFields {
                 }
             }
             case "Deployment" -> {
-                // The controller copies the annotations to the ReplicaSet, so a client must be able to wait for that.
+                // A change of annotations increases the generation, so that a client can wait until the controller
+                // has copied them to the ReplicaSet.
                 if (old != null && !object.at("/metadata/annotations").equals(old.at("/metadata/annotations"))) {
                     Metadata.of(object).put("generation", Metadata.generation(old) + 1);
                 }

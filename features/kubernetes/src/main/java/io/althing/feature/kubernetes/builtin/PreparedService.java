@@ -13,7 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps what was allocated to a Service when an update omits it, and drops what its new type does not have.
+/// Prepares a Service for a write. If an update omits the allocated cluster IP or node ports, they
+/// are carried over. Fields that the Service's new type does not allow are dropped.
 final class PreparedService {
     private PreparedService() {}
 

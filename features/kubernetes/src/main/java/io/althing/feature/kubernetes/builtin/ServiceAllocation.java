@@ -14,14 +14,16 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/// Gives a Service the cluster address and the node ports that it does not name.
+/// Allocates a cluster IP and node ports for a Service that does not specify them.
 final class ServiceAllocation {
     private static final int NODE_PORTS = ServiceRanges.LAST_NODE_PORT - ServiceRanges.FIRST_NODE_PORT + 1;
 
-    /// As in Kubernetes, the first ports are left to users who choose their own.
+    /// The number of ports at the start of the range that are never allocated automatically. As in
+    /// Kubernetes, they are left to users who choose their own port.
     private static final int CHOSEN_PORTS = 86;
 
-    /// The ports of the third member of `althing up`.
+    /// Ports that are never allocated automatically, because the third member of `althing up`
+    /// listens on them.
     private static final Set<Integer> MEMBER_PORTS = Set.of(32_379, 32_380);
 
     private ServiceAllocation() {}
@@ -85,7 +87,7 @@ final class ServiceAllocation {
         return claims;
     }
 
-    /// Returns the addresses and ports that are outside of their ranges.
+    /// Returns an error for the cluster IP and for each node port that is outside of its range.
     static List<FieldError> errors(JsonNode service) {
         List<FieldError> errors = new ArrayList<>();
         String address = service.at("/spec/clusterIP").asText();

@@ -4,7 +4,8 @@ import io.althing.feature.kubernetes.object.Quantity;
 import java.math.BigDecimal;
 import java.util.function.BiFunction;
 
-/// The functions of quantities, such as `quantity('1Gi').isLessThan(quantity(self.memory))`.
+/// Defines the CEL functions for quantities, such as
+/// `quantity('1Gi').isLessThan(quantity(self.memory))`.
 final class AmountFunctions {
     private AmountFunctions() {}
 

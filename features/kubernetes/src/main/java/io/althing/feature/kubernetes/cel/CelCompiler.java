@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the names and types of an expression, and makes code of it.
+/// Checks the names and types in the syntax tree of an expression, and compiles the tree to
+/// executable [Code].
 final class CelCompiler {
     private record Variable(String name, CelType type) {}
 
@@ -32,7 +33,7 @@ final class CelCompiler {
         this.compileSteps = steps;
     }
 
-    /// Returns the number of a new variable.
+    /// Declares a variable, and returns its index in the array of variables.
     int declare(String name, CelType type) {
         scope.add(new Variable(name, type));
         variablesMax = Math.max(variablesMax, scope.size());
@@ -91,7 +92,8 @@ final class CelCompiler {
         });
     }
 
-    /// A step on an optional value is optional, too.
+    /// Compiles a field or index access. If the operand is an optional, the result is an optional
+    /// too.
     private static Code lookup(Code operand, Code key, boolean isOptional, UnaryOperator<CelType> typeOfPart) {
         boolean isChained = operand.type().kind() == Optional.class;
         CelType type = typeOfPart.apply(isChained ? operand.type().element() : operand.type());
@@ -180,7 +182,8 @@ final class CelCompiler {
                 (variables, steps) -> Regex.compile(Code.as(String.class, text.run(variables, steps)), steps));
     }
 
-    /// Returns the code of a function that does not need all its arguments.
+    /// Compiles a short-circuit function, such as `&&` or `?:`, which need not evaluate all its
+    /// arguments. Returns null for other functions.
     private static @Nullable Code lazy(String function, List<Code> codes) {
         if (function.equals("_&&_") || function.equals("_||_")) {
             codes.forEach(each -> each.expecting(Boolean.class));

@@ -1,6 +1,6 @@
 package io.althing.feature.kubernetes.cel;
 
-/// An expression is not valid, or has no value for its input.
+/// Thrown if a CEL expression is invalid, or if its evaluation fails for the given input.
 public final class CelException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -2,7 +2,8 @@ package io.althing.feature.kubernetes.cel;
 
 import java.util.List;
 
-/// The syntax tree. Operators are calls of functions such as `_+_`.
+/// A node in the syntax tree of a CEL expression. Operators are represented as calls of functions
+/// such as `_+_`.
 sealed interface CelExpression {
     record Literal(Object value) implements CelExpression {}
 
@@ -12,12 +13,20 @@ sealed interface CelExpression {
 
     record Index(CelExpression operand, CelExpression key, boolean isOptional) implements CelExpression {}
 
-    /// @param function begins with a dot if the first argument is the receiver
+    /// A call of a function, a method or an operator.
+    ///
+    /// @param function the name; for a method it begins with a dot, and the first argument is the
+    ///     receiver
     record Call(String function, List<CelExpression> arguments) implements CelExpression {}
 
-    /// @param isOptional whether the value is an optional, which is left out if it is empty
+    /// One element of a list literal or a map literal.
+    ///
+    /// @param isOptional whether the value is an optional; the element is then left out if the
+    ///     optional is empty
     record Element(CelExpression key, CelExpression value, boolean isOptional) {}
 
-    /// @param isMap if false, the keys have no meaning
+    /// A list literal or a map literal.
+    ///
+    /// @param isMap false for a list, whose elements' keys are ignored
     record Aggregate(List<Element> elements, boolean isMap) implements CelExpression {}
 }

@@ -11,7 +11,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// The table of functions. A name that begins with a dot is that of a method.
+/// The table of all CEL functions and their overloads. The names of methods begin with a dot.
 final class CelFunctions {
     private static final CelFunctions ALL = new CelFunctions();
 
@@ -24,7 +24,7 @@ final class CelFunctions {
         AmountFunctions.addTo(ALL);
     }
 
-    /// The arguments of a call, whose types are those of the overload.
+    /// The evaluated arguments of a call. Their types match the parameters of the chosen overload.
     record Given(List<Object> values, Steps steps) {
         Object any(int index) {
             return values.get(index);
@@ -56,7 +56,9 @@ final class CelFunctions {
 
     private final Map<String, List<Overload>> overloads = new HashMap<>();
 
-    /// @param names separated by spaces
+    /// Adds an overload.
+    ///
+    /// @param names one or more function names, separated by spaces
     void add(String names, Class<?> result, Function<Given, Object> body, Class<?>... parameters) {
         for (String name : names.split(" ", -1)) {
             overloads
@@ -73,7 +75,8 @@ final class CelFunctions {
         add(names, result, given -> body.apply(first.cast(given.any(0)), second.cast(given.any(1))), first, second);
     }
 
-    /// Adds a function that reads a text, and one that says whether it can.
+    /// Adds two functions: `name` parses a string, and `test` returns whether a string can be
+    /// parsed.
     void parser(String name, String test, Class<?> result, Function<String, Object> parse) {
         unary(name, String.class, result, parse);
         unary(test, String.class, Boolean.class, text -> StringFormats.isAccepted(text, parse));

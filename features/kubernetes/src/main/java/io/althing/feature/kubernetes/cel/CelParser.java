@@ -15,7 +15,7 @@ final class CelParser {
     @Limit(of = "nesting of a CEL expression")
     static final int DEPTH_MAX = 100;
 
-    /// The binary operators, from the weakest to the strongest.
+    /// The binary operators by precedence, from the lowest to the highest.
     private static final List<List<String>> LEVELS = List.of(
             List.of("||"),
             List.of("&&"),

@@ -14,9 +14,12 @@ public final class CelProgram {
 
     private static final int COMPILE_STEPS = 50;
 
-    /// @param schema a structural schema, against which fields and types are checked; a missing
-    ///     node for none
-    /// @param isOptional whether the expression sees an optional, which is empty for a missing node
+    /// The declaration of a variable that an expression may use.
+    ///
+    /// @param schema the structural schema against which field names and types are checked; a
+    ///     missing node for none
+    /// @param isOptional whether the expression sees the value as an optional, which is empty for a
+    ///     missing node
     public record Variable(String name, JsonNode schema, boolean isOptional) {}
 
     private final List<Variable> declared;
@@ -24,9 +27,13 @@ public final class CelProgram {
     private final int variablesMax;
     private final Set<String> usedNames;
 
-    /// @param result `Boolean`, `String`, or `Object` for any type
-    /// @throws CelException if the text is not valid, or uses what is not declared
-    /// @throws ProgramException if a regular expression is not valid, or the steps are used up
+    /// Compiles an expression.
+    ///
+    /// @param result the expected type of the result: `Boolean`, `String`, or `Object` for any type
+    /// @throws CelException if the expression is invalid, or uses an undeclared variable, field or
+    ///     function
+    /// @throws ProgramException if a regular expression is invalid, or the budget of steps is used
+    ///     up
     public CelProgram(String text, Class<?> result, List<Variable> declared, Steps steps) {
         if (text.length() > LENGTH_MAX) {
             throw new CelException("the expression is longer than " + LENGTH_MAX + " characters");
@@ -47,9 +54,12 @@ public final class CelProgram {
         return usedNames.contains(variable);
     }
 
-    /// @param values in the order of the variables: JSON trees, or maps of earlier results
-    /// @throws CelException if the expression has no value, as for an absent field
-    /// @throws ProgramException if the steps are used up
+    /// Evaluates the expression.
+    ///
+    /// @param values the values of the declared variables, in their order: JSON trees, or maps of
+    ///     earlier results
+    /// @throws CelException if the evaluation fails, for example because a field is absent
+    /// @throws ProgramException if the budget of steps is used up
     public <T> T evaluate(Class<T> result, Steps steps, Object... values) {
         Object[] variables = new Object[variablesMax];
         for (int i = 0; i < values.length; i++) {

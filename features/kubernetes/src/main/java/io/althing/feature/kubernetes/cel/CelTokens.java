@@ -54,7 +54,8 @@ final class CelTokens {
         throw error("expected a name or a value");
     }
 
-    /// Returns the number or the text that comes next, if one does.
+    /// Consumes and returns the next token if it is a number, string or bytes literal. Returns null
+    /// otherwise.
     @Nullable
     Object literal() {
         take(SPACE);

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What is known of a value before the expression runs.
+/// The static type of a CEL value, as far as it is known at compile time.
 ///
-/// @param kind `Object` if nothing is known
-/// @param schema of a list or a map, if it has one
-/// @param inner of an optional, or of the elements of a list or a map without a schema
+/// @param kind the Java class of the value; `Object` if it is unknown
+/// @param schema the schema of a list or a map; a missing node if it has none
+/// @param inner the type of an optional's content, or of the elements of a list or a map without a
+///     schema; otherwise null
 record CelType(Class<?> kind, JsonNode schema, @Nullable CelType inner) {
     static final CelType ANY = of(Object.class);
     static final CelType BOOL = of(Boolean.class);

@@ -12,13 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// The values of expressions, their equality and their order. Most are plain Java objects: `Long`,
-/// `Double`, `String`, `List`, `Map`, `Optional`, `Instant`, `Duration`.
+/// Defines equality, order and type names for the runtime values of CEL. Most values are plain Java
+/// objects: `Long`, `Double`, `String`, `List`, `Map`, `Optional`, `Instant` and `Duration`.
 final class CelValues {
-    /// For each element of a new list or map. So the steps limit the memory too, to about 50 MB.
+    /// The steps that are charged for each element of a new list or map. In this way the budget of
+    /// steps also limits the memory, to about 50 MB.
     static final int ELEMENT_STEPS = 40;
 
-    /// For each character of a new text.
+    /// The steps that are charged for each character of a new string.
     static final int CHARACTER_STEPS = 4;
 
     private static final Map<Class<?>, String> TYPE_NAMES = Map.ofEntries(
@@ -99,7 +100,8 @@ final class CelValues {
         return left.equals(right);
     }
 
-    /// Returns how much a function has to read of a value that is no collection.
+    /// Returns the length of a string, bytes or URL value, as the cost of reading it; 0 for all
+    /// other values.
     static int length(Object value) {
         return switch (value) {
             case String text -> text.length();
@@ -155,7 +157,8 @@ final class CelValues {
         return number instanceof Number plain ? plain.doubleValue() : Double.parseDouble(number.toString());
     }
 
-    /// Refuses keys whose hash codes would take uncounted time.
+    /// Checks that a value may be a map key, and charges for hashing it. Other types, such as
+    /// lists, are rejected, because hashing them would take time that is not counted.
     static Object key(Object value, Steps steps) {
         if (value instanceof String || value instanceof Boolean || isNumber(value.getClass())) {
             steps.charge(length(value));

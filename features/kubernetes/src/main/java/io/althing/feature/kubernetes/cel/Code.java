@@ -8,7 +8,10 @@ record Code(CelType type, Body body) {
     private static final int NODE_STEPS = 5;
 
     interface Body {
-        /// @param variables by the numbers that the compiler gave them
+        /// Evaluates this part of the expression.
+        ///
+        /// @param variables the values of the variables, at the indexes that the compiler has
+        ///     assigned
         Object run(Object[] variables, Steps steps);
     }
 
@@ -21,7 +24,7 @@ record Code(CelType type, Body body) {
         return as(Boolean.class, run(variables, steps));
     }
 
-    /// Returns this, unless it cannot be of a kind.
+    /// Returns this code if its static type may be `kind`, and throws a [CelException] otherwise.
     Code expecting(Class<?> kind) {
         if (!type.mayBe(kind)) {
             throw new CelException(
@@ -38,8 +41,9 @@ record Code(CelType type, Body body) {
         return kind.cast(value);
     }
 
-    /// Returns `decisive` if one of the conditions has that value, even if others fail: `||` and
-    /// `&&` are commutative.
+    /// Evaluates `||` (`decisive` is true) or `&&` (`decisive` is false) over several conditions.
+    /// One condition with the decisive value determines the result even if other conditions throw,
+    /// because these operators are commutative in CEL.
     static boolean decide(boolean decisive, int count, IntPredicate condition, Steps steps) {
         CelException failure = null;
         for (int i = 0; i < count; i++) {

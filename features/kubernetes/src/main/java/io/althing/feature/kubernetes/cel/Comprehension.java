@@ -13,11 +13,11 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A macro that binds one or two variables, such as `list.all(x, x > 0)`.
+/// A compiled CEL macro that iterates with one or two variables, such as `list.all(x, x > 0)`.
 ///
-/// @param first the number of the first variable
-/// @param filter chooses the elements; for `all` and `exists` it is the condition
-/// @param result the value of an element; null for the element itself
+/// @param first the index of the first variable
+/// @param filter selects the elements; for `all` and `exists` it is the condition
+/// @param result computes the result for an element; null to use the element itself
 record Comprehension(
         String name,
         Code range,

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/// Conversions between types, and the functions of times.
+/// Defines the CEL functions for type conversions, timestamps and durations.
 final class Conversions {
     private Conversions() {}
 
@@ -95,7 +95,7 @@ final class Conversions {
         return switch (value) {
             case Double number -> BigDecimal.valueOf(number).toBigInteger();
             case Instant time -> BigInteger.valueOf(time.getEpochSecond());
-            // Long numbers take quadratic time.
+            // Reject long numbers early, because parsing them takes quadratic time.
             case String text when text.length() > 100 -> throw new CelException("integer overflow");
             default -> new BigInteger(text(value));
         };

@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Shows JSON trees as values, without copying them. The schema decides which texts are times and
-/// which numbers are doubles.
+/// Presents JSON trees as CEL values, without copying them. The schema decides which strings are
+/// timestamps or durations, and which numbers are doubles.
 final class JsonValues {
     private static final Pattern KEYWORD =
             Pattern.compile("__(true|false|null|in|as|break|const|continue|else|for|function|if|"
@@ -68,8 +68,8 @@ final class JsonValues {
         }
     }
 
-    /// Returns the name of a property that an expression writes as `max__dash__size` or
-    /// `__namespace__`.
+    /// Returns the property name for an escaped CEL identifier: `max-size` for `max__dash__size`,
+    /// and `namespace` for `__namespace__`.
     static String unescaped(String name) {
         if (!name.contains("__")) {
             return name;
@@ -88,7 +88,8 @@ final class JsonValues {
                 && !items.schema.path("x-kubernetes-list-type").asText("atomic").equals("atomic");
     }
 
-    /// Returns what identifies an element of a set, or of a list with keys.
+    /// Returns the identity of a list element: the values of its key fields in a list of the type
+    /// `map`, and the element itself in a set.
     static Object identity(List<?> list, Object element) {
         JsonNode keys = ((Items) list).schema.path("x-kubernetes-list-map-keys");
         return element instanceof Map<?, ?> fields && !keys.isEmpty()

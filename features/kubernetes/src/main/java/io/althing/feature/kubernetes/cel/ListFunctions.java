@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The functions of lists, sets and maps.
+/// Defines the CEL functions for lists, sets and maps.
 final class ListFunctions {
     private ListFunctions() {}
 
@@ -170,8 +170,8 @@ final class ListFunctions {
         return kept;
     }
 
-    /// In a set or a list with keys, an element of the second list replaces the same one of the
-    /// first.
+    /// Concatenates two lists. If the first is a set or a list with keys, an element of the second
+    /// list replaces the element of the first that has the same identity.
     private static List<Object> concat(Given given) {
         List<?> first = given.list(0);
         if (!JsonValues.isUnordered(first)) {

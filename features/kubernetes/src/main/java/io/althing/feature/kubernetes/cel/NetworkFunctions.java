@@ -16,10 +16,12 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The functions of URLs, IP addresses and networks.
+/// Defines the CEL functions for URLs, IP addresses and networks.
 final class NetworkFunctions {
     private NetworkFunctions() {}
 
+    /// A network in CIDR notation.
+    ///
     /// @param bits the length of the prefix
     record Cidr(Ip ip, int bits) {
         static Cidr parse(String text) {
@@ -49,7 +51,9 @@ final class NetworkFunctions {
         }
     }
 
-    /// @param bits 32 or 128
+    /// An IP address.
+    ///
+    /// @param bits 32 for IPv4, and 128 for IPv6
     record Ip(BigInteger number, int bits) {
         private static final Pattern FORM = Pattern.compile(
                 "(?:(?:0|[1-9]\\d{0,2})\\.){3}(?:0|[1-9]\\d{0,2})|[\\p{XDigit}]{0,4}:[\\p{XDigit}:.]{1,44}");

@@ -12,7 +12,7 @@ import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 import java.util.function.LongBinaryOperator;
 
-/// Arithmetic, comparisons, and the functions of optional values.
+/// Defines the CEL operators for arithmetic and comparison, and the functions for optional values.
 final class Operators {
     static final Set<String> COMPARISONS = Set.of("_==_", "_!=_", "_<_", "_<=_", "_>_", "_>=_");
 

@@ -16,7 +16,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/// The formats of texts that schemas and expressions can name.
+/// Checks the string formats, such as `uuid` or `date-time`, that schemas and CEL expressions can
+/// name.
 public final class StringFormats {
     private static final String HOST_PART = "[\\p{L}\\d](?:[-\\p{L}\\d]{0,61}[\\p{L}\\d])?";
     private static final String BYTE = "\\s*(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)\\s*";
@@ -45,7 +46,7 @@ public final class StringFormats {
     private static final Predicate<String> DNS_1035_LABEL = named(NameFormat.DNS_1035_LABEL);
     private static final Predicate<String> DNS_SUBDOMAIN = named(NameFormat.DNS_SUBDOMAIN);
 
-    /// By their names in schemas, without hyphens.
+    /// The checks by the value of `format` in a schema, with hyphens removed.
     private static final Map<String, Predicate<String>> OF_SCHEMAS = Map.ofEntries(
             Map.entry("bsonobjectid", form(24, Pattern.compile("\\p{XDigit}{24}"))),
             Map.entry("uri", parsed(NetworkFunctions::url)),
@@ -78,7 +79,7 @@ public final class StringFormats {
             Map.entry("k8sshortname", DNS_LABEL),
             Map.entry("k8slongname", DNS_SUBDOMAIN));
 
-    /// By their names in expressions.
+    /// The checks by their names in CEL's `format` library.
     static final Map<String, Predicate<String>> NAMED = Map.ofEntries(
             Map.entry("dns1123Label", DNS_LABEL),
             Map.entry("dns1123Subdomain", DNS_SUBDOMAIN),
@@ -96,8 +97,8 @@ public final class StringFormats {
 
     private StringFormats() {}
 
-    /// Returns whether a text has the `format` of a schema. As in Kubernetes, an unknown format
-    /// accepts all.
+    /// Returns whether a string matches the `format` of a schema. As in Kubernetes, an unknown
+    /// format accepts every string.
     public static boolean matches(String format, String text) {
         return OF_SCHEMAS.getOrDefault(format.replace("-", ""), _ -> true).test(text);
     }
@@ -115,8 +116,10 @@ public final class StringFormats {
                 whole.test(text.length() > 1 && text.endsWith("-") ? text.substring(0, text.length() - 1) + "a" : text);
     }
 
+    /// Returns a check for UUIDs.
+    ///
     /// @param version the digits that the third group may begin with
-    /// @param variant the same for the fourth group
+    /// @param variant the digits that the fourth group may begin with
     private static Predicate<String> uuid(String version, String variant) {
         return text -> {
             Matcher parts = UUID_FORM.matcher(text.toLowerCase(Locale.ROOT));
@@ -158,7 +161,8 @@ public final class StringFormats {
                         == 0;
     }
 
-    /// Reads a duration of Go, such as `-1.5h` or `1m30s`; also with days and weeks.
+    /// Parses a duration in the syntax of Go, such as `-1.5h` or `1m30s`. The units `d` and `w` are
+    /// accepted too.
     static Duration duration(String text) {
         Matcher part = DURATION_PART.matcher(text);
         long nanos = 0;

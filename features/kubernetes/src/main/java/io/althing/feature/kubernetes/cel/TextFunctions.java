@@ -19,7 +19,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The functions of texts, regular expressions and named formats. Positions count code points.
+/// Defines the CEL functions for strings, regular expressions and named formats. Positions in
+/// strings count code points.
 final class TextFunctions {
     private static final Pattern CLAUSE = Pattern.compile("%(?:\\.(\\d{1,2}))?(.?)");
 
@@ -159,7 +160,8 @@ final class TextFunctions {
                         : Optional.of(List.of("must have the format " + format.name())));
     }
 
-    /// Adds a function whose last argument is a number that may be left out.
+    /// Adds two overloads of a function: one with a number as its last argument, and one that uses
+    /// `standard` for that number.
     private static void withNumber(
             CelFunctions all,
             String name,

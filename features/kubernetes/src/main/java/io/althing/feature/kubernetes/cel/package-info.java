@@ -1,5 +1,6 @@
-/// The Common Expression Language with the libraries of Kubernetes, on JSON trees and within
-/// counted steps.
+/// An interpreter for the Common Expression Language (CEL), with the function libraries of
+/// Kubernetes. It evaluates expressions on JSON trees, and counts its steps to bound time and
+/// memory.
 @NullMarked
 package io.althing.feature.kubernetes.cel;
 

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/// An API whose writes complete on the thread of the controllers, when the cache has them. So a
-/// reconciler never decides by a state that lacks its own last write.
+/// Wraps an [ObjectApi] so that a write completes, on the controllers' thread, only when the cache
+/// contains it. So a reconciler never acts on a cache that lacks its own last write.
 final class CachedWrites implements ObjectApi {
     private record Waiter(BooleanSupplier isCached, Runnable complete) {}
 
@@ -35,7 +35,8 @@ final class CachedWrites implements ObjectApi {
         this.cache = cache;
     }
 
-    /// The cache has all changes up to a revision.
+    /// Notes that the cache now contains all changes up to a revision, and completes the writes
+    /// that waited for it.
     void reached(long newRevision) {
         revision = newRevision;
         List<Waiter> earlier = waiters;
@@ -75,7 +76,7 @@ final class CachedWrites implements ObjectApi {
 
     @Override
     public CompletableFuture<Written> create(ApiResource type, ObjectNode object, WriteOptions options) {
-        // The response to a binding or an eviction need not have a revision.
+        // The response to a binding or an eviction may have no revision, so read the pod to get one.
         return options.subresource().isEmpty()
                 ? once(api.create(type, object, options))
                 : platform.await(api.create(type, object, options))

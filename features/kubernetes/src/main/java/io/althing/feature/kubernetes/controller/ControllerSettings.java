@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Which controllers run, and how long they wait for nodes.
+/// The settings that choose which controllers run, and how long they wait for nodes.
 ///
-/// @param enabled names from [#NAMES]
-/// @param nodeGrace how long a node without a Lease may be silent, and the pods of a deleted node stay
+/// @param enabled the names of the enabled controllers, from [#NAMES]
+/// @param nodeGrace how long a node without a Lease may be silent before it counts as failed, and
+///     how long the pods of a deleted node are kept
 public record ControllerSettings(Set<String> enabled, Duration nodeGrace) {
-    /// The controllers that stand for those of kube-controller-manager and kube-scheduler. Others belong to
-    /// the API server, and always run.
+    /// The controllers that can be disabled. They do the work of kube-controller-manager and
+    /// kube-scheduler. All other controllers are part of the API server, and always run.
     public static final List<String> NAMES = List.of(
             "cronjob",
             "deployment",

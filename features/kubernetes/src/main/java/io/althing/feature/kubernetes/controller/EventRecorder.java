@@ -13,14 +13,16 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Writes the events of controllers, one at a time. A repeated event raises the count of the first one.
+/// Writes the Events of controllers, one at a time and with a rate limit. A repeated event
+/// increases the count of the existing Event.
 final class EventRecorder {
     private static final int WAITING_MAX = 1_000;
     private static final int REMEMBERED_MAX = 4_096;
     private static final int MESSAGE_LENGTH_MAX = 1_024;
     private static final int NAME_PREFIX_MAX = 230;
 
-    /// One object gets so many events with one reason at once, and then one in each period.
+    /// The rate limit for one object and reason: this many events may be written at once, and after
+    /// that one in each [#PERIOD_MILLIS].
     private static final int BURST = 30;
 
     private static final long PERIOD_MILLIS = 10_000;
@@ -32,7 +34,7 @@ final class EventRecorder {
     /// The latest event for each object, reason and message.
     private final LinkedHashMap<String, ObjectNode> known = new LinkedHashMap<>();
 
-    /// The time at which each object and reason has its whole burst again.
+    /// For each object and reason, the time at which its rate limit allows a full burst again.
     private final LinkedHashMap<String, Long> restedMillis = new LinkedHashMap<>();
 
     private final LinkedHashMap<String, ObjectNode> waiting = new LinkedHashMap<>();
@@ -76,7 +78,8 @@ final class EventRecorder {
         }
     }
 
-    /// The names of an object's events are in the order of time, of which `kubectl` sees only seconds.
+    /// Creates an Event. Its name ends in an increasing number, so that the events of an object
+    /// sort by time even within one second, which is all that their timestamps resolve.
     private ObjectNode newEvent(String reconciler, JsonNode object, long nowMillis) {
         sequence = Math.max(sequence + 1, TimeUnit.MILLISECONDS.toNanos(nowMillis));
         String name = Metadata.name(object);

@@ -9,8 +9,8 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that one reconciler has to examine. A key waits at most once, and is not handed out while
-/// its last reconcile is under way.
+/// The work queue of one reconciler. A key is queued at most once, and is not handed out again
+/// while it is being reconciled. A key that fails is retried with exponential back-off.
 final class KeyedWork {
     private static final int RUNNING_MAX = 16;
     private static final long FIRST_BACK_OFF_MILLIS = 10;
@@ -20,7 +20,8 @@ final class KeyedWork {
 
     private final LinkedHashSet<ObjectKey> ready = new LinkedHashSet<>();
 
-    /// Whether each running key was added again.
+    /// The keys that are being reconciled. The value is true if the key was added again in the
+    /// meantime.
     private final Map<ObjectKey, Boolean> running = new HashMap<>();
 
     private final NavigableSet<Delayed> delayed =
@@ -34,7 +35,8 @@ final class KeyedWork {
         }
     }
 
-    /// The earliest time of a key counts. The next reconcile of the key cancels it.
+    /// Schedules a key for a later time. If it is already scheduled, the earlier time wins. Handing
+    /// the key out cancels the schedule.
     void addAt(ObjectKey key, long dueMillis) {
         Delayed old = delayOf.get(key);
         if (old == null || dueMillis < old.dueMillis) {
@@ -52,7 +54,8 @@ final class KeyedWork {
         }
     }
 
-    /// Returns the next key, which runs until [#end], or null.
+    /// Returns the next key to reconcile, or null if none is ready or too many are running. The key
+    /// counts as running until [#end] is called.
     @Nullable
     ObjectKey take(long nowMillis) {
         while (!delayed.isEmpty() && delayed.first().dueMillis <= nowMillis) {
@@ -69,7 +72,8 @@ final class KeyedWork {
         return key;
     }
 
-    /// Returns how often the key has failed in a row.
+    /// Marks the reconcile of a key as finished, and schedules a retry if it failed. Returns the
+    /// number of consecutive failures.
     int end(ObjectKey key, boolean hasFailed, long nowMillis) {
         if (Boolean.TRUE.equals(running.remove(key))) {
             ready.add(key);
@@ -83,7 +87,8 @@ final class KeyedWork {
         return count;
     }
 
-    /// Returns when [#take] has to be called; [Long#MAX_VALUE] for never.
+    /// Returns the time at which [#take] should be called next: 0 for now, and [Long#MAX_VALUE] if
+    /// nothing is scheduled.
     long dueMillis() {
         if (canStart()) {
             return 0;

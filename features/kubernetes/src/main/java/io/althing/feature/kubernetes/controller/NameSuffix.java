@@ -2,13 +2,16 @@ package io.althing.feature.kubernetes.controller;
 
 import java.nio.charset.StandardCharsets;
 
-/// The endings of generated names. They have no vowels, so that they form no words.
+/// Creates the suffixes of generated object names. They contain no vowels, so that they cannot form
+/// words.
 public final class NameSuffix {
     private static final String LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 
     private NameSuffix() {}
 
-    /// @param length up to 13
+    /// Returns a suffix that is derived from the given bits.
+    ///
+    /// @param length the number of characters, at most 13
     public static String of(long bits, int length) {
         var suffix = new StringBuilder();
         for (long rest = bits; suffix.length() < length; rest = Long.divideUnsigned(rest, LETTERS.length())) {
@@ -17,7 +20,8 @@ public final class NameSuffix {
         return suffix.toString();
     }
 
-    /// Returns the same ten letters for the same text, at each member and in each version.
+    /// Returns a hash of a text as ten characters. The hash is the same at every member and in
+    /// every version of Althing.
     public static String hashOf(String text) {
         return of(
                 java.util

@@ -24,15 +24,18 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// All objects as of one revision, in their stored versions and ordered by key. Callers must not change them.
+/// The controllers' cache of all objects at one revision, in their stored versions and ordered by
+/// key. Callers must not modify the objects.
 ///
-/// The kinds that a reconciler reads are kept whole, except for `managedFields`. Of the others the cache
-/// keeps `apiVersion`, `kind` and the metadata that deletion depends on: name, namespace, `uid`,
-/// `resourceVersion`, `ownerReferences`, `finalizers` and `deletionTimestamp`.
+/// Kinds that a reconciler reads are cached in full, except for `managedFields`. For all other
+/// kinds, the cache keeps only `apiVersion`, `kind` and the metadata that deletion depends on:
+/// name, namespace, `uid`, `resourceVersion`, `ownerReferences`, `finalizers` and
+/// `deletionTimestamp`.
 public final class ObjectCache {
     private final Set<ObjectKey> wholeKinds = new HashSet<>();
 
-    /// Has an `ObjectNode` for a kind that is kept whole, and otherwise JSON, which takes a fifth of the memory.
+    /// The value is an `ObjectNode` for a kind that is cached in full. For other kinds it is JSON
+    /// bytes, which need a fifth of the memory.
     private final NavigableMap<ObjectKey, Object> objects = new TreeMap<>();
 
     private final Map<String, SortedSet<ObjectKey>> byOwner = new HashMap<>();
@@ -40,7 +43,7 @@ public final class ObjectCache {
     private final Map<ObjectKey, SortedSet<ObjectKey>> uncontrolled = new HashMap<>();
     private final Map<String, ObjectKey> byUid = new HashMap<>();
 
-    /// @param whole the kinds that are kept whole
+    /// @param whole the kinds that are cached in full
     public ObjectCache(Collection<ApiResource> whole) {
         whole.forEach(type -> wholeKinds.add(type.key("", "")));
     }
@@ -64,7 +67,8 @@ public final class ObjectCache {
         return objectsOf(keysFrom(type.key(namespace, "")).toList());
     }
 
-    /// Returns the keys of a kind in all namespaces, for use before the next change.
+    /// Returns the keys of a kind in all namespaces. The stream is lazy, so consume it before the
+    /// cache changes.
     public Stream<ObjectKey> keys(ApiResource type) {
         return tail(type.key("", "")).takeWhile(type::isKindOf);
     }
@@ -95,12 +99,14 @@ public final class ObjectCache {
         return owned;
     }
 
-    /// Returns the objects of a kind that is kept whole which have no controller.
+    /// Returns the objects in a namespace that have no controlling owner. This works only for a
+    /// kind that is cached in full.
     public List<ObjectNode> withoutController(ApiResource type, String namespace) {
         return objectsOf(uncontrolled.getOrDefault(type.key(namespace, ""), Collections.emptySortedSet()));
     }
 
-    /// Returns the pods that are bound to a node, or for the empty name those without a node.
+    /// Returns the pods that are bound to a node. For the empty name, it returns the pods that are
+    /// not bound yet.
     public List<ObjectNode> podsOn(String node) {
         return objectsOf(byNode.getOrDefault(node, Collections.emptySortedSet()));
     }
@@ -112,7 +118,8 @@ public final class ObjectCache {
                         && key.group().equals(first.group()));
     }
 
-    /// The stream of a view of a tree would count all of its keys first.
+    /// Returns the keys from `first` on. It does not stream a `tailMap`, because that would count
+    /// all its keys first.
     private Stream<ObjectKey> tail(ObjectKey first) {
         return Stream.iterate(objects.ceilingKey(first), Objects::nonNull, objects::higherKey);
     }
@@ -131,9 +138,10 @@ public final class ObjectCache {
         return wholeKinds.contains(new ObjectKey(key.group(), key.plural(), "", ""));
     }
 
-    /// Takes an object over, and returns the one that it replaces. Only the frame and tests call this.
+    /// Stores an object without copying it, and returns the object that it replaces. Only the
+    /// controller framework and tests call this.
     ///
-    /// @param object null for one that is gone
+    /// @param object the new object; null to remove the key
     public @Nullable ObjectNode put(ObjectKey key, @Nullable ObjectNode object) {
         ObjectNode old = get(key);
         if (old != null) {

@@ -64,7 +64,8 @@ final class ObjectFeed implements ChangeFeed.Listener {
         }
     }
 
-    /// Reads all objects in one task, so that no reconciler decides by a part of them.
+    /// Reloads all objects into the cache, and returns their revision. It does so in a single task,
+    /// so that no reconciler sees a half-loaded cache.
     @Override
     public long restart() {
         long revision = platform.read(ObjectState.MACHINE, keys -> {
@@ -106,7 +107,8 @@ final class ObjectFeed implements ChangeFeed.Listener {
         return object;
     }
 
-    /// Builds no trees for the fields that the cache does not keep.
+    /// Parses only the fields that the cache keeps, and skips the others without building trees for
+    /// them.
     static ObjectNode keptFields(byte[] json, boolean isWhole) {
         try (JsonParser parser = ObjectJson.MAPPER.createParser(json)) {
             parser.nextToken();
@@ -116,7 +118,8 @@ final class ObjectFeed implements ChangeFeed.Listener {
         }
     }
 
-    /// Reads an object or its metadata. A custom object can have a `name` of any size at its root.
+    /// Parses the kept fields of an object's root or of its metadata. The two levels have separate
+    /// lists of fields, because a custom object can have a `name` of any size at its root.
     private static ObjectNode fields(JsonParser parser, boolean isWhole, boolean isRoot) throws IOException {
         ObjectNode object = ObjectJson.object();
         List<String> kept = isRoot ? KEPT_AT_ROOT : KEPT_METADATA;

@@ -5,17 +5,19 @@ import io.althing.feature.kubernetes.object.ObjectKey;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// Brings objects nearer to what they ask for, one key at a time. An instance serves one term of the
-/// leader. All methods run on one thread, need no locks, and must not block.
+/// The logic of one Kubernetes controller, which moves objects toward their desired state, one key
+/// at a time. A new instance is created for each term of the leader. All methods run on one thread,
+/// need no locks, and must not block.
 public interface ObjectReconciler {
-    /// Enqueues the keys that a change of any kind concerns. The cache has the change. At the start of
-    /// a term, each object is passed as a new one.
+    /// Is called for each change of an object of any kind, and enqueues the keys that the change
+    /// affects. The cache already contains the change. At the start of a term, each existing object
+    /// is passed as a new one.
     ///
-    /// @param old null for a new object
-    /// @param current null for an object that is gone
+    /// @param old the object before the change; null for a new object
+    /// @param current the object after the change; null for a deleted object
     void changed(ObjectKey key, @Nullable ObjectNode old, @Nullable ObjectNode current);
 
-    /// Does a bounded amount of work for a key. Calls for one key do not overlap; those for different
-    /// keys do. After a failure the key is enqueued again, with a growing delay.
+    /// Does a bounded amount of work for a key. Reconciles of the same key never overlap, but those
+    /// of different keys do. After a failure, the key is retried with exponential back-off.
     CompletionStage<?> reconcile(ObjectKey key);
 }

@@ -22,7 +22,7 @@ public final class Owners {
         return MissingNode.getInstance();
     }
 
-    /// Adds a reference to a controller, and returns the changed object.
+    /// Makes `owner` the controller of an object. The object is modified in place and returned.
     public static ObjectNode adopt(ObjectNode object, JsonNode owner) {
         Metadata.of(release(object, Set.of(Metadata.uid(owner))))
                 .withArrayProperty("ownerReferences")
@@ -36,7 +36,8 @@ public final class Owners {
         return object;
     }
 
-    /// Removes the references to some owners, and returns the changed object.
+    /// Removes an object's references to the given owners. The object is modified in place and
+    /// returned.
     public static ObjectNode release(ObjectNode object, Set<String> ownerUids) {
         ArrayNode owners = Metadata.of(object).withArrayProperty("ownerReferences");
         if (ObjectJson.removeIf(

@@ -6,7 +6,7 @@ import io.althing.feature.kubernetes.object.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What controllers ask about a pod.
+/// Reads the properties of a pod that controllers need, such as its phase and its readiness.
 public final class PodFacts {
     private PodFacts() {}
 
@@ -14,7 +14,7 @@ public final class PodFacts {
         return pod.path("status").path("phase").asText("Pending");
     }
 
-    /// Returns the name of its node; empty if it has none.
+    /// Returns the name of the pod's node, or the empty string if the pod is not scheduled yet.
     public static String node(JsonNode pod) {
         return pod.path("spec").path("nodeName").asText();
     }
@@ -23,7 +23,7 @@ public final class PodFacts {
         return phase(pod).equals("Succeeded") || phase(pod).equals("Failed");
     }
 
-    /// Returns whether it runs or will run, and is not being deleted.
+    /// Returns whether the pod has not ended and is not being deleted.
     public static boolean isActive(JsonNode pod) {
         return !hasEnded(pod) && !Metadata.isDeleting(pod);
     }
@@ -32,7 +32,7 @@ public final class PodFacts {
         return StatusConditions.isTrue(pod.path("status"), "Ready");
     }
 
-    /// Returns the statuses of its init containers and its containers.
+    /// Returns the statuses of the pod's init containers and main containers.
     public static List<JsonNode> containerStatuses(JsonNode pod) {
         List<JsonNode> all = new ArrayList<>();
         pod.path("status").path("initContainerStatuses").forEach(all::add);
@@ -40,7 +40,8 @@ public final class PodFacts {
         return all;
     }
 
-    /// Returns since when it is ready; [Long#MAX_VALUE] if it is not.
+    /// Returns the time at which the pod became ready, in milliseconds since 1970; [Long#MAX_VALUE]
+    /// if it is not ready.
     public static long readyMillis(JsonNode pod) {
         return isReady(pod)
                 ? Timestamps.millis(

@@ -17,7 +17,8 @@ import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// What one [ObjectReconciler] uses. Only for the thread of the controllers, on which all futures complete.
+/// Gives one [ObjectReconciler] access to the cache, the API, its work queue and Events. Use it
+/// only on the controllers' thread. All its futures complete on that thread.
 public final class ReconcilerContext {
     final KeyedWork work = new KeyedWork();
     private final String name;
@@ -42,8 +43,8 @@ public final class ReconcilerContext {
         return cache;
     }
 
-    /// Returns the API with all permissions. A write is refused once another member leads, and its future
-    /// completes when the cache has it.
+    /// Returns the API, with all permissions. A write is rejected once another member is the
+    /// leader. The future of a write completes when the cache contains the write.
     public ObjectApi api() {
         return api;
     }
@@ -53,7 +54,7 @@ public final class ReconcilerContext {
         return new WriteOptions("", "althing-" + name, WriteOptions.FieldValidation.IGNORE, false, false, _ -> {});
     }
 
-    /// Returns the cluster's time since 1970.
+    /// Returns the cluster time, in milliseconds since 1970.
     public long nowMillis() {
         return platform.nowMillis();
     }
@@ -63,13 +64,14 @@ public final class ReconcilerContext {
         platform.wake();
     }
 
-    /// Enqueues a key later. An earlier reconcile of the key cancels this, so each one must ask again.
+    /// Enqueues a key after a delay. If the key is reconciled sooner, this request is cancelled, so
+    /// every reconcile must request its delay again.
     public void enqueueAfter(ObjectKey key, long delayMillis) {
         work.addAt(key, nowMillis() + delayMillis);
         platform.wake();
     }
 
-    /// Enqueues the controller of an object if it is of this kind.
+    /// Enqueues the controlling owner of an object, if that owner is of the given kind.
     public void enqueueController(@Nullable JsonNode object, ApiResource type) {
         ObjectKey owner = object == null
                 ? null
@@ -79,7 +81,8 @@ public final class ReconcilerContext {
         }
     }
 
-    /// Records an event about an object, unless there are too many.
+    /// Records an Event of the type `Normal` about an object. The Event is dropped if it exceeds
+    /// the rate limit.
     public void normal(JsonNode object, String reason, String message) {
         events.record(name, object, "Normal", reason, message);
     }
@@ -88,9 +91,9 @@ public final class ReconcilerContext {
         events.record(name, object, "Warning", reason, message);
     }
 
-    /// Deletes an object, unless it has changed since it was read.
+    /// Deletes an object. The deletion fails if the object has changed since it was read.
     ///
-    /// @param options a `DeleteOptions`, which is changed
+    /// @param options the `DeleteOptions`; this method adds preconditions to them
     public CompletableFuture<?> delete(ApiResource type, JsonNode object, ObjectNode options) {
         options.putObject("preconditions")
                 .put("uid", Metadata.uid(object))
@@ -98,7 +101,8 @@ public final class ReconcilerContext {
         return api.delete(type, Metadata.namespace(object), Metadata.name(object), options, options());
     }
 
-    /// Returns the served kind of a key, in the stored version if that is served.
+    /// Returns the resource type for a key. It prefers the stored version, if that version is
+    /// served.
     ///
     /// @throws ApiStatusException if no version is served
     public ApiResource typeOf(ObjectKey key) {
@@ -110,7 +114,8 @@ public final class ReconcilerContext {
                         "no version of " + key.plural() + "." + key.group() + " is served"));
     }
 
-    /// Takes the steps of a plan for an object. A write that is refused becomes a warning about the object.
+    /// Executes the steps of a plan in order, until one fails. If a write is rejected, a warning
+    /// Event is recorded for the object.
     public CompletableFuture<?> run(ObjectKey key, JsonNode object, WritePlan plan) {
         if (plan.dueMillis() != Long.MAX_VALUE) {
             work.addAt(key, plan.dueMillis());

@@ -15,14 +15,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// The reconcilers of one term, with their cache. Belongs to the thread of the controllers.
+/// Runs all reconcilers, with their shared cache, for one term of the leader. Use it only on the
+/// controllers' thread.
 public final class ReconcilerGroup implements Controller {
     private static final System.Logger LOG = System.getLogger(ReconcilerGroup.class.getName());
 
-    /// How many reconciles each reconciler begins in a pass, before changes and the others have their turn.
+    /// The number of reconciles that one reconciler may start in a pass. After that, incoming
+    /// changes and the other reconcilers get their turn.
     private static final int STARTS_MAX = 16;
 
-    /// The delay has grown to some seconds after so many failures in a row.
+    /// A warning is logged when a key has failed this many times in a row. By then the back-off has
+    /// grown to a few seconds.
     private static final int LOGGED_FAILURE = 10;
 
     private record Running(
@@ -34,10 +37,10 @@ public final class ReconcilerGroup implements Controller {
     private final CachedWrites writes;
     private final List<Running> running = new ArrayList<>();
 
-    /// Fills the cache. The leadership must have been confirmed, so that the cache has all that earlier
-    /// leaders have written.
+    /// Creates the reconcilers and fills the cache. The leadership must have been confirmed, so
+    /// that the cache contains all writes of earlier leaders.
     ///
-    /// @param api is fenced by this term
+    /// @param api an API whose writes are rejected after this term has ended
     public ReconcilerGroup(ControllerContext platform, ObjectApi api, List<ReconcilerSpec> all) {
         this.platform = platform;
         this.metrics = platform.provided(ReconcilerMetrics.class);
@@ -106,7 +109,8 @@ public final class ReconcilerGroup implements Controller {
         }
     }
 
-    /// The platform counts and logs what a task throws. The other objects and reconcilers go on.
+    /// Reports an unexpected exception by throwing it in a separate task, which the platform counts
+    /// and logs. The other objects and reconcilers are not affected.
     private void reportDefect(Throwable defect) {
         platform.execute(() -> {
             throw new IllegalStateException("a reconciler has failed: " + defect, defect);

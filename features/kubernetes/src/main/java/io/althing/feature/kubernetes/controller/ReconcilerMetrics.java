@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What the reconcilers have done at this member, over all terms. Any thread.
+/// The metrics of the reconcilers at this member. The counters continue across terms. Thread-safe.
 public final class ReconcilerMetrics implements MetricsSource {
-    /// The figures of one reconciler.
+    /// The metrics of one reconciler.
     static final class Counts {
         final LongAdder reconciles = new LongAdder();
         final LongAdder failures = new LongAdder();

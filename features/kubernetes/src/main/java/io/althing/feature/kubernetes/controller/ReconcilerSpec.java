@@ -4,9 +4,10 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import java.util.List;
 import java.util.function.Function;
 
-/// How an [ObjectReconciler] is created.
+/// Describes an [ObjectReconciler] and how to create it.
 ///
-/// @param name for the setting `kubernetes-controllers`, metrics, events and managed fields
-/// @param reads the kinds of which it needs more than [ObjectCache] keeps of all kinds
+/// @param name the name in the setting `kubernetes-controllers`, in metrics, in Events and in
+///     managed fields
+/// @param reads the kinds that [ObjectCache] must keep in full for this reconciler
 public record ReconcilerSpec(
         String name, List<ApiResource> reads, Function<ReconcilerContext, ObjectReconciler> create) {}

@@ -8,15 +8,15 @@ import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.concurrent.CompletionStage;
 
-/// The certificate by which clients trust this member's Kubernetes port.
+/// Supplies the CA certificate with which clients verify this member's Kubernetes port.
 @FunctionalInterface
 public interface RootCertificate {
-    /// Returns it as PEM. Any thread.
+    /// Returns the certificate in PEM format. Thread-safe.
     ///
-    /// @throws ApiStatusException while the member has not opened its ports
+    /// @throws ApiStatusException if the member has not opened its ports yet
     CompletionStage<String> pem();
 
-    /// Returns the last certificate of a member's chain.
+    /// Returns a supplier of the last certificate in the member's own chain.
     static RootCertificate of(ProtocolContext context) {
         return () -> context.shared(OwnPorts.class, _ -> {
                     throw new ApiStatusException(503, "ServiceUnavailable", "the member has not opened its ports");

@@ -24,7 +24,8 @@ public final class StatusConditions {
         return find(status, type).path("status").asText().equals("True");
     }
 
-    /// Adds or changes a condition, and returns it. Its `lastTransitionTime` changes with its value only.
+    /// Adds or updates a condition, and returns it. Its `lastTransitionTime` is updated only if its
+    /// value changes.
     ///
     /// @param value `True`, `False` or `Unknown`
     public static ObjectNode set(
@@ -47,12 +48,13 @@ public final class StatusConditions {
         }
     }
 
-    /// Returns a copy of an object's status, for changes.
+    /// Returns a copy of an object's status that the caller may modify.
     public static ObjectNode statusOf(JsonNode object) {
         return object.path("status") instanceof ObjectNode status ? status.deepCopy() : ObjectJson.object();
     }
 
-    /// Sets a number of a status. Kubernetes leaves most of them out while they are 0.
+    /// Sets a count in a status, or removes the field if the count is 0, as Kubernetes does for
+    /// most counts.
     public static void count(ObjectNode status, String field, long count) {
         if (count == 0) {
             status.remove(field);

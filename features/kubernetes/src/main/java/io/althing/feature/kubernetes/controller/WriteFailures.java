@@ -3,21 +3,23 @@ package io.althing.feature.kubernetes.controller;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 import java.util.concurrent.CompletionException;
 
-/// Tells apart why a write of a controller has failed.
+/// Classifies the failures of a controller's writes.
 public final class WriteFailures {
     private WriteFailures() {}
 
-    /// Returns the code of HTTP, or 0 if the failure is not one of the API.
+    /// Returns the HTTP status code of a failure, or 0 if it is not an [ApiStatusException].
     public static int code(Throwable failure) {
         return cause(failure) instanceof ApiStatusException status ? status.code() : 0;
     }
 
-    /// Returns whether another writer was faster, which the cache will show.
+    /// Returns whether the write lost a race with another writer (status 404 or 409). The cache
+    /// will soon show the other write.
     public static boolean isRace(Throwable failure) {
         return code(failure) == 404 || code(failure) == 409;
     }
 
-    /// Returns whether a rule or a webhook has refused the write, which its user should learn.
+    /// Returns whether the write was rejected, for example by validation or by a webhook. Such a
+    /// failure should be reported to the user.
     public static boolean isRefusal(Throwable failure) {
         return code(failure) >= 400 && code(failure) <= 500 && !isRace(failure);
     }

@@ -5,20 +5,22 @@ import io.althing.feature.kubernetes.object.ApiResource;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a reconciler has decided, as data, so that the decision can be a pure function.
-/// [ReconcilerContext#run] takes the steps in order, until one fails.
+/// The writes and Events that a reconciler has decided on, as data, so that the decision can be a
+/// pure function. [ReconcilerContext#run] executes the steps in order, until one fails.
 public final class WritePlan {
     public sealed interface Step {}
 
     public record Create(ApiResource type, ObjectNode object) implements Step {}
 
-    /// Fails if the object has changed since it was read.
+    /// Updates an object or its subresource. The step fails if the object has changed since it was
+    /// read.
     public record Update(ApiResource type, ObjectNode object, String subresource) implements Step {}
 
-    /// Fails if the object has changed since it was read. Its dependents are deleted in the background.
+    /// Deletes an object, and its dependents in the background. The step fails if the object has
+    /// changed since it was read.
     public record Delete(ApiResource type, ObjectNode object) implements Step {}
 
-    /// An event about the reconciled object.
+    /// Records an Event about the reconciled object.
     public record Report(boolean isWarning, String reason, String message) implements Step {}
 
     private final List<Step> steps = new ArrayList<>();
@@ -32,7 +34,7 @@ public final class WritePlan {
         return add(new Update(type, object, ""));
     }
 
-    /// Writes a status if it differs from the one that the object has.
+    /// Adds a step that writes a status, unless the object already has that status.
     public WritePlan status(ApiResource type, ObjectNode object, ObjectNode status) {
         return status.equals(object.path("status"))
                 ? this
@@ -51,7 +53,8 @@ public final class WritePlan {
         return add(new Report(true, reason, message));
     }
 
-    /// Asks for another reconcile at a time since 1970. The earliest one counts.
+    /// Requests another reconcile at the given time, in milliseconds since 1970. Of several
+    /// requests, the earliest wins.
     public WritePlan againAt(long millis) {
         dueMillis = Math.min(dueMillis, millis);
         return this;
@@ -66,7 +69,7 @@ public final class WritePlan {
         return steps;
     }
 
-    /// Returns [Long#MAX_VALUE] if only a change needs another reconcile.
+    /// Returns the time of the next requested reconcile, or [Long#MAX_VALUE] if none was requested.
     public long dueMillis() {
         return dueMillis;
     }

@@ -1,4 +1,9 @@
-/// The frame of the controllers at the leader: one cache of objects, queues of keys, and fenced writes.
+/// The framework for the Kubernetes controllers, which run on one thread at the leader.
+///
+/// All reconcilers share one `ObjectCache`, which `ObjectFeed` keeps current. For each change, a
+/// reconciler enqueues the keys that need work, and `ReconcilerGroup` later calls it for each key.
+/// A write completes only when the cache contains it. Writes are fenced: they are rejected once
+/// another member is the leader.
 @NullMarked
 package io.althing.feature.kubernetes.controller;
 

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/// One version of a kind that a definition has added.
+/// One version of a custom kind, as its CustomResourceDefinition describes it.
 final class CustomResource implements Resource {
     private static final Column NAME =
             new Column("Name", "string", "name", "The name, which is unique within a namespace.", 0);
@@ -136,7 +136,8 @@ final class CustomResource implements Resource {
         }
     }
 
-    /// A creation has lost its `status` by now, and with it the defaults of that.
+    /// Sets the defaults again if the object has no `status`. A creation has dropped the client's
+    /// status by now, together with its defaults.
     @Override
     public void prepare(ObjectWrite write, ObjectNode object) {
         if (hasStatus() && !object.has("status")) {
@@ -224,8 +225,9 @@ final class CustomResource implements Resource {
         return cells;
     }
 
-    /// An object was pruned and got its defaults when it was stored, so only a change of the
-    /// definition, or a conversion, leaves work for a read.
+    /// Returns true if the definition has only one version and has never changed. Objects are
+    /// pruned and defaulted when they are stored, so a read must process them only after a change
+    /// of the definition, or for a conversion.
     @Override
     public boolean isServedAsStored() {
         return Metadata.generation(definition) == 1

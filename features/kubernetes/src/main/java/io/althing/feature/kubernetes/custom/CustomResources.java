@@ -15,9 +15,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Makes resources of definitions.
+/// Creates the served [Resource]s from CustomResourceDefinitions.
 public final class CustomResources {
-    /// Keeps a definition until its objects are gone.
+    /// The finalizer that keeps a deleted definition until all its objects are gone.
     public static final String CLEANUP_FINALIZER = "customresourcecleanup.apiextensions.k8s.io";
 
     private final WebhookClient webhooks;
@@ -28,7 +28,7 @@ public final class CustomResources {
         this.definitions = new DefinitionResource(objects);
     }
 
-    /// Returns the resource of the definitions themselves.
+    /// Returns the resource for the kind CustomResourceDefinition itself.
     public Resource definitions() {
         return definitions;
     }
@@ -45,7 +45,8 @@ public final class CustomResources {
         for (JsonNode version : definition.at("/spec/versions")) {
             var resource = new CustomResource(definition, version, conversion);
             versions.put(resource.type().apiVersion(), resource);
-            // Objects must be deleted with their definition, even if no version is served.
+            // While a definition is being deleted, serve its storage version, so that its objects can be deleted
+            // even if no version is served.
             if (version.path("served").asBoolean()
                     || (Metadata.isDeleting(definition)
                             && version.path("storage").asBoolean())) {

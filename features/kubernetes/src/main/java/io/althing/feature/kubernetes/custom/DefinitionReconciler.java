@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the objects of a definition that is being deleted, migrates objects to the storage
-/// version, and accepts names that have become free.
+/// The controller for CustomResourceDefinitions. It deletes the objects of a definition that is
+/// being deleted, migrates objects to the storage version, and accepts names that are no longer in
+/// conflict.
 public final class DefinitionReconciler implements ObjectReconciler {
     public static final ReconcilerSpec SPEC =
             new ReconcilerSpec("customresourcedefinition", List.of(ApiResource.DEFINITIONS), DefinitionReconciler::new);
@@ -37,8 +38,8 @@ public final class DefinitionReconciler implements ObjectReconciler {
 
     private final ReconcilerContext context;
 
-    /// The last key that was tried for each definition, so that objects which fail do not hold up
-    /// the others.
+    /// For each definition, the last object key that was tried. The next batch starts after it, so
+    /// objects that keep failing do not block the others.
     private final Map<ObjectKey, ObjectKey> cursors = new TreeMap<>();
 
     private record Failure(String message, boolean wouldLoseData) {}
@@ -77,7 +78,8 @@ public final class DefinitionReconciler implements ObjectReconciler {
         } else if (Metadata.isDeleting(definition)) {
             return cleanUp(key, definition);
         } else if (!StatusConditions.isTrue(definition.path("status"), "NamesAccepted")) {
-            // Each write decides about the names again.
+            // Every write of a definition checks its names for conflicts again, so an empty status update is
+            // enough.
             return writeStatus(definition, _ -> {}).thenRun(() -> {
                 if (context.cache().get(key) instanceof ObjectNode now
                         && StatusConditions.isTrue(now.path("status"), "NamesAccepted")) {
@@ -171,7 +173,8 @@ public final class DefinitionReconciler implements ObjectReconciler {
                         progress + failure.map(each -> "; " + each.message).orElse("")));
     }
 
-    /// Writes some of the objects, and asks for the next pass. Returns the first failure.
+    /// Calls `write` for the next batch of objects, and schedules the next pass. Returns the first
+    /// failure, if there is one.
     private CompletableFuture<Optional<Failure>> nextBatch(
             ObjectKey key, List<ObjectKey> pending, Function<ObjectKey, CompletableFuture<?>> write) {
         ObjectKey after = cursors.remove(key);
@@ -196,7 +199,8 @@ public final class DefinitionReconciler implements ObjectReconciler {
                     .flatMap(each -> each.getNow(Optional.empty()).stream())
                     .findFirst();
             if (failure.filter(Failure::wouldLoseData).isPresent()) {
-                // This lasts until a user acts. Going on would rewrite the condition for ever.
+                // This failure lasts until a user acts. Moving on to the next batch would rewrite the condition
+                // endlessly.
                 cursors.remove(key);
             }
             context.enqueueAfter(key, failure.isPresent() && !cursors.containsKey(key) ? RETRY_MILLIS : 10);

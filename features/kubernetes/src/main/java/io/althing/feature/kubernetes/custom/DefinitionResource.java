@@ -21,8 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The CustomResourceDefinitions. A write decides about the names, so a new kind is served as soon
-/// as its definition is stored.
+/// The resource for the kind CustomResourceDefinition. The write of a definition itself checks for
+/// name conflicts, so a new kind is served as soon as its definition is stored.
 record DefinitionResource(LocalObjects objects) implements Resource {
     @Override
     public ApiResource type() {
@@ -111,7 +111,8 @@ record DefinitionResource(LocalObjects objects) implements Resource {
         }
     }
 
-    /// Returns the reason and the name, if another resource of the group has one of the names.
+    /// Looks for a name of the definition that another resource of the same group already uses.
+    /// Returns the reason for the condition and the conflicting name, if there is one.
     private Optional<Map.Entry<String, String>> conflict(JsonNode definition) {
         ApiResource own = CustomResources.storedType(definition);
         Set<String> taken = new HashSet<>();
@@ -138,7 +139,7 @@ record DefinitionResource(LocalObjects objects) implements Resource {
     @Override
     public List<FieldError> validate(ObjectWrite write, ObjectNode object) {
         List<FieldError> errors = DefinitionCheck.errorsOf(object, write.old());
-        // The deletion of such a definition would delete the objects of the built-in kind.
+        // Reject the name of a built-in resource: deleting such a definition would delete the built-in objects.
         if (objects.resources().stream()
                 .anyMatch(each ->
                         !each.isCustom() && each.type().qualifiedPlural().equals(Metadata.name(object)))) {

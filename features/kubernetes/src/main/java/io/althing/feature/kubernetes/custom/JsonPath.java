@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The JSONPath of a printer column, such as `.status.conditions[?(@.type=="Ready")].status`:
-/// fields, indexes, slices, `*`, `..` and comparing filters.
+/// A parsed JSONPath of a printer column, such as `.status.conditions[?(@.type=="Ready")].status`.
+/// It supports fields, indexes, slices, `*`, `..` and filters with a comparison.
 record JsonPath(List<Function<JsonNode, Stream<JsonNode>>> parts) {
     private static final int LENGTH_MAX = 1_000;
     private static final Pattern PART =
@@ -26,7 +26,9 @@ record JsonPath(List<Function<JsonNode, Stream<JsonNode>>> parts) {
                     + "|\\[\\?\\(\\s*+@(?<left>[^\\s=!<>()]*+)\\s*+(?:(?<operator>[=!]=|"
                     + "[<>]=?)\\s*+(?:['\"](?<text>[^'\"]*+)['\"]|" + "(?<bare>[\\w.-]++))\\s*+)?\\)]");
 
-    /// @throws IllegalArgumentException if the text is no such path
+    /// Parses a path.
+    ///
+    /// @throws IllegalArgumentException if the text is not a supported JSONPath
     static JsonPath parse(String text) {
         List<Function<JsonNode, Stream<JsonNode>>> parts = new ArrayList<>();
         Matcher part = PART.matcher(text);
@@ -81,7 +83,8 @@ record JsonPath(List<Function<JsonNode, Stream<JsonNode>>> parts) {
         return operator.equals("!=") ? sign != 0 : operator.contains(sign == 0 ? "=" : sign < 0 ? "<" : ">");
     }
 
-    /// Returns the first value, or a missing node; that too if the steps are used up.
+    /// Returns the first value that the path selects. Returns a missing node if there is none, or
+    /// if the budget of steps is used up.
     JsonNode firstIn(JsonNode root, Steps steps) {
         List<JsonNode> found = List.of(root);
         try {

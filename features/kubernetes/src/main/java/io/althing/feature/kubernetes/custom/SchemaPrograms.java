@@ -10,7 +10,8 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The compiled patterns, rules and paths of one version of a definition. Any thread.
+/// Caches the compiled regular expressions, CEL rules and JSONPaths of one version of a
+/// CustomResourceDefinition. Thread-safe.
 final class SchemaPrograms {
     private final JsonNode root;
     private final Steps compileSteps = new Steps("compiling the patterns and rules");
@@ -22,15 +23,19 @@ final class SchemaPrograms {
         this.root = root;
     }
 
-    /// The lock guards the compiled programs and their steps.
+    /// Returns a compiled regular expression. The lock guards the caches and the shared budget of
+    /// compile steps.
     ///
-    /// @throws ProgramException if it is not valid, or all programs together are too large
+    /// @throws ProgramException if the pattern is invalid, or the budget for all patterns and rules
+    ///     is used up
     synchronized Regex pattern(String text) {
         return patterns.computeIfAbsent(text, _ -> Regex.compile(text, compileSteps));
     }
 
+    /// Returns a compiled CEL rule.
+    ///
     /// @param source an element of the schema's `x-kubernetes-validations`
-    /// @throws CelException if it is not valid
+    /// @throws CelException if the rule is invalid
     synchronized ValidationRule rule(JsonNode source, JsonNode schema) {
         return rules.computeIfAbsent(
                 source, _ -> new ValidationRule(source, isRoot(schema) ? asEmbedded(schema) : schema, compileSteps));
@@ -45,8 +50,8 @@ final class SchemaPrograms {
         return schema == root;
     }
 
-    /// Rules of the root see `apiVersion`, `kind` and `metadata`, whether or not the schema has
-    /// them.
+    /// Returns a copy of the root schema that is marked as an embedded resource. Rules at the root
+    /// can then use `apiVersion`, `kind` and `metadata`, even if the schema does not declare them.
     private static JsonNode asEmbedded(JsonNode schema) {
         ObjectNode copy = ObjectJson.object().put("x-kubernetes-embedded-resource", true);
         schema.properties().forEach(each -> copy.putIfAbsent(each.getKey(), each.getValue()));

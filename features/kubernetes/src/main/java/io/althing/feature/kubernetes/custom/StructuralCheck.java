@@ -17,7 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Checks that a schema is structural: each field has one type, which is declared outside of
-/// `anyOf` and its like. It also compiles the patterns and rules, and validates the defaults.
+/// `allOf`, `anyOf`, `oneOf` and `not`. It also compiles the patterns and CEL rules, and validates
+/// the defaults.
 final class StructuralCheck {
     private static final List<String> TYPES = List.of("array", "boolean", "integer", "number", "object", "string");
     private static final List<String> UNSUPPORTED =
@@ -84,7 +85,10 @@ final class StructuralCheck {
         return found;
     }
 
-    /// @param hasOld whether an update can find the value that this one replaces
+    /// Checks one schema and the schemas below it.
+    ///
+    /// @param hasOld whether an update can match a value here with its old value, which `oldSelf`
+    ///     needs
     private void visit(JsonNode schema, String path, String where, boolean hasOld) {
         int before = errors.size();
         if (before >= ValueCheck.ERRORS_MAX) {

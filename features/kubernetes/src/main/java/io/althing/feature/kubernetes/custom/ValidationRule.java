@@ -33,12 +33,15 @@ final class ValidationRule {
         message = expression.isEmpty() ? null : new CelProgram(expression, String.class, variables, steps);
     }
 
-    /// Returns whether the rule compares a value with the one before.
+    /// Returns whether this is a transition rule, which uses `oldSelf` to compare a value with its
+    /// old value.
     boolean isTransition() {
         return rule.uses("oldSelf");
     }
 
-    /// @param old a missing node if there is none
+    /// Evaluates the rule, and returns an error if the value violates it.
+    ///
+    /// @param old the value before the update; a missing node if there is none
     Optional<FieldError> check(JsonNode value, JsonNode old, String path, Steps steps) {
         if (isTransition()
                 && (old.isMissingNode() || old.isNull())

@@ -20,17 +20,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// Validates a value against a structural schema, with the texts of Kubernetes. What an update
-/// leaves unchanged is accepted ("ratcheting"), so that a stricter schema does not freeze the
-/// stored objects.
+/// Validates a value against a structural schema, with the same error messages as Kubernetes.
+/// Values that an update leaves unchanged are accepted ("ratcheting"), so that objects can still be
+/// updated after their schema has become stricter.
 final class ValueCheck {
-    /// A response has no more causes.
+    /// The maximum number of errors that are reported in one response.
     static final int ERRORS_MAX = 100;
 
     private static final int VALUE_STEPS = 30;
     private static final JsonNode NONE = MissingNode.getInstance();
 
-    /// Rules rely on types, required fields and sizes.
+    /// After an error with one of these reasons, CEL rules are skipped, because they rely on
+    /// correct types, required fields and sizes.
     private static final Set<String> BLOCKING = Set.of(
             "FieldValueTypeInvalid",
             "FieldValueRequired",
@@ -48,8 +49,10 @@ final class ValueCheck {
         this.steps = steps;
     }
 
-    /// @param old a missing node if there is none
-    /// @param path empty for a whole object
+    /// Returns the validation errors of a value.
+    ///
+    /// @param old the value before the update; a missing node if there is none
+    /// @param path the path of the value; empty for a whole object
     static List<FieldError> errorsOf(
             JsonNode value, JsonNode old, JsonNode schema, String path, SchemaPrograms programs, Steps steps) {
         var check = new ValueCheck(programs, steps);
@@ -118,7 +121,7 @@ final class ValueCheck {
 
     private void visitItems(JsonNode list, JsonNode old, JsonNode schema, String path, boolean isUnchanged) {
         String listType = schema.path("x-kubernetes-list-type").asText("atomic");
-        // Sorted maps, because a client can choose values whose hash codes are equal.
+        // Use sorted collections, because a client could choose values with colliding hash codes.
         Map<String, JsonNode> before = new TreeMap<>();
         Set<String> seen = new TreeSet<>();
         if (listType.equals("map")) {

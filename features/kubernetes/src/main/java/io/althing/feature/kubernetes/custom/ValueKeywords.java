@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/// The keywords of a schema that concern one value, without its parts.
+/// Checks the schema keywords that apply to a single value, such as `type`, `enum` and `maximum`.
+/// It does not descend into fields or items.
 record ValueKeywords(JsonNode value, JsonNode schema, String path, Consumer<FieldError> errors) {
     static void check(
             JsonNode value,

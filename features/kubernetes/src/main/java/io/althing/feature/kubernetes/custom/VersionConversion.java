@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/// Converts the objects of one definition between its versions.
+/// Converts the objects of one CustomResourceDefinition between its versions.
 ///
-/// @param versions by `apiVersion`; also those that are not served
+/// @param versions all versions by their `apiVersion`, including those that are not served
 record VersionConversion(ObjectNode definition, Map<String, CustomResource> versions, WebhookClient webhooks) {
     CompletableFuture<List<ObjectNode>> convert(List<ObjectNode> objects, String target) {
         List<ObjectNode> all = objects.stream().map(this::conformed).toList();
@@ -40,7 +40,7 @@ record VersionConversion(ObjectNode definition, Map<String, CustomResource> vers
         return object.path("apiVersion").asText();
     }
 
-    /// Returns a copy that is pruned and has the defaults of its version.
+    /// Returns a copy of an object without unknown fields, and with the defaults of its version.
     private ObjectNode conformed(ObjectNode object) {
         CustomResource version = versions.get(apiVersion(object));
         if (version == null) {
@@ -84,7 +84,8 @@ record VersionConversion(ObjectNode definition, Map<String, CustomResource> vers
                 });
     }
 
-    /// Of the metadata, a webhook may change only labels and annotations.
+    /// Validates an object that the webhook has converted, and restores its original metadata. A
+    /// webhook may change only the labels and annotations of the metadata.
     private static ObjectNode checked(ObjectNode original, JsonNode converted, String target) {
         if (!(converted instanceof ObjectNode result) || !apiVersion(result).equals(target)) {
             throw WebhookClient.failed("returned an object that does not have the apiVersion " + target);

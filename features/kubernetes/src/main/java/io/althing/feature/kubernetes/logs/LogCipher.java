@@ -8,18 +8,23 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Encrypts and authenticates one connection from a member to an agent, so that nodes need no
-/// certificates. The agent puts a random key into the Secret with the name of its node.
+/// Encrypts and authenticates one log connection from a member to an agent, so that nodes need no
+/// certificates. The shared key is random; the agent stores it in a Secret that is named after its
+/// node. Not thread-safe.
 ///
-/// Each side first sends [#NONCE_BYTES] random bytes, from which the key of the connection is derived.
-/// Frames follow, each with its length in four bytes. The member sends one, a [LogRequest]. The
-/// agent's first frame has the reason of a refusal, or is empty. Then come the bytes of the log, and an
-/// empty frame at its end. Frames are numbered, so none can be repeated or left out. For one thread.
+/// Each side first sends [#NONCE_BYTES] random bytes, from which the key of the connection is
+/// derived. Then frames follow, each preceded by its length in four bytes:
+///
+/// 1. The member sends one frame with a [LogRequest].
+/// 2. The agent sends an empty frame, or a frame with the reason why it rejects the request.
+/// 3. The agent sends the log, and an empty frame at its end.
+///
+/// Frames are numbered, so a replayed or dropped frame is detected.
 public final class LogCipher {
-    /// The namespace of the Secrets, and of the nodes' Leases.
+    /// The namespace that contains the nodes' key Secrets and Leases.
     public static final String NAMESPACE = "kube-node-lease";
 
-    /// The entry of the Secret.
+    /// The name of the key's entry in the `data` of the Secret.
     public static final String ENTRY = "log-key";
 
     public static final int NONCE_BYTES = 32;
@@ -29,7 +34,9 @@ public final class LogCipher {
     private final SecretKeySpec key;
     private long frames;
 
-    /// @param nodeKey not empty
+    /// Derives the key of one connection.
+    ///
+    /// @param nodeKey the key from the node's Secret; must not be empty
     public LogCipher(byte[] nodeKey, byte[] memberNonce, byte[] agentNonce) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -41,7 +48,7 @@ public final class LogCipher {
         }
     }
 
-    /// Returns the next frame, with its length.
+    /// Encrypts the next frame, and returns it with its length in front.
     public byte[] seal(byte[] text) {
         try {
             byte[] sealed = next(Cipher.ENCRYPT_MODE).doFinal(text);
@@ -54,8 +61,11 @@ public final class LogCipher {
         }
     }
 
-    /// @param frame without its length
-    /// @throws IOException if the other side does not have the key
+    /// Decrypts the next frame.
+    ///
+    /// @param frame the frame without its length
+    /// @throws IOException if the frame is not authentic, for example because the peer has another
+    ///     key
     public byte[] open(byte[] frame) throws IOException {
         try {
             return next(Cipher.DECRYPT_MODE).doFinal(frame);
@@ -64,7 +74,8 @@ public final class LogCipher {
         }
     }
 
-    /// The sides never send at the same time, so one count serves both directions.
+    /// Returns the cipher for the next frame. One counter serves both directions, because the two
+    /// sides never send at the same time.
     private Cipher next(int mode) throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(

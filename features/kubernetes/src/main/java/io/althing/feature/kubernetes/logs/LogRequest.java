@@ -3,12 +3,13 @@ package io.althing.feature.kubernetes.logs;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.althing.feature.kubernetes.object.ObjectJson;
 
-/// Selects lines of a container's log.
+/// A request for the log of a container, with the options of `kubectl logs`.
 ///
-/// @param isPrevious whether the run before the current one is meant
-/// @param sinceMillis since 1970; 0 for all lines
-/// @param tailLines [Long#MAX_VALUE] for all
-/// @param limitBytes [Long#MAX_VALUE] for no limit
+/// @param isPrevious whether to read the log of the previous run instead of the current one
+/// @param sinceMillis the time of the oldest line to return, in milliseconds since 1970; 0 for all
+///     lines
+/// @param tailLines the number of lines to return from the end; [Long#MAX_VALUE] for all
+/// @param limitBytes the maximum number of bytes to return; [Long#MAX_VALUE] for no limit
 public record LogRequest(
         String podUid,
         String container,

@@ -47,7 +47,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// althing.v1.Kubernetes.
+/// Implements the gRPC service `althing.v1.Kubernetes`. It applies the same permissions as the
+/// Kubernetes API.
 public final class KubernetesService extends KubernetesGrpc.KubernetesImplBase {
     private final ProtocolContext context;
 
@@ -55,7 +56,7 @@ public final class KubernetesService extends KubernetesGrpc.KubernetesImplBase {
         this.context = context;
     }
 
-    /// One call of one user.
+    /// The context of one call: the user, and the API and the served resources for that user.
     private record Session(UserInfo user, ObjectApi api, Authorization authorization, List<Resource> served) {
         Resource resource(String name) {
             String wanted = name.toLowerCase(Locale.ROOT);
@@ -69,7 +70,8 @@ public final class KubernetesService extends KubernetesGrpc.KubernetesImplBase {
                             404, "NotFound", "the server doesn't have a resource type \"" + name + "\""));
         }
 
-        /// Returns the namespace that applies to the kind.
+        /// Throws unless the user may use the verb. Returns the namespace to use, which is empty
+        /// for a cluster-scoped kind.
         String require(String verb, ApiResource type, String namespace, String name) {
             String own = type.isNamespaced() ? namespace : "";
             authorization.require(
@@ -163,7 +165,8 @@ public final class KubernetesService extends KubernetesGrpc.KubernetesImplBase {
         });
     }
 
-    /// Passes on the objects of a list without keeping them, and returns its last part.
+    /// Passes each object of a list to an action, without collecting the objects. Returns the last
+    /// chunk of the list.
     private static CompletableFuture<ListPart> each(CompletableFuture<ListPart> first, Consumer<ObjectNode> action) {
         return first.thenCompose(part -> {
             part.items().forEach(item -> action.accept(item.tree()));

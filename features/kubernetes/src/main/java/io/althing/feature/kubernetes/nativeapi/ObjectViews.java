@@ -19,7 +19,7 @@ import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 
-/// Objects as people read them.
+/// Converts objects to table rows and to YAML for display. The YAML hides the values of Secrets.
 final class ObjectViews {
     private static final int CELL_MAX = 1_000;
     private static final DumpSettings YAML = DumpSettings.builder()
@@ -65,7 +65,8 @@ final class ObjectViews {
         }
     }
 
-    /// Sorts the fields, so that a difference shows no field that has only moved.
+    /// Converts a JSON tree to plain maps and lists. Fields are sorted, so that a diff does not
+    /// show fields that have only moved.
     private static @Nullable Object plain(JsonNode node) {
         if (node.isObject()) {
             Map<String, @Nullable Object> fields = new TreeMap<>();

@@ -13,7 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Collects the ReplicaSets of a Deployment, and then their pods.
+/// Builds the response that shows the rollout of a Deployment. Add all ReplicaSets first, and then
+/// the pods.
 final class RolloutView {
     private final ObjectNode deployment;
     private final Resource pods;

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Lets the search find objects, as `deployments.apps/default/web`, for users who may list them.
+/// Provides the names of objects, such as `deployments.apps/default/web`, to the global search. A
+/// user finds only the objects that the user may list.
 public final class SearchedObjects {
     public static final NameSource SOURCE =
             new NameSource("object", SearchedObjects::names, SearchedObjects::isVisible);
@@ -27,7 +28,7 @@ public final class SearchedObjects {
 
     private static Stream<Bytes> names(NameSource.Scope scope, String prefix) {
         KeyspaceView keys = scope.keys(ObjectState.NUMBER);
-        // Events repeat the names of their objects.
+        // Skip Events, because their names repeat the names of the objects that they are about.
         var events = ObjectTables.OBJECTS.where("", "events");
         return !prefix.isEmpty()
                 ? Stream.empty()
@@ -46,7 +47,8 @@ public final class SearchedObjects {
                 new AccessRequest("list", resource[1], resource[0], "", path.length == 3 ? path[1] : "", ""));
     }
 
-    /// Reads roles and bindings within the budget of the search.
+    /// Reads roles and bindings through the keyspace view of the search, so that these reads count
+    /// against its budget.
     private record StoredRoles(KeyspaceView keys) implements LocalObjects {
         @Override
         public List<ObjectNode> list(ApiResource type, String namespace) {

@@ -1,4 +1,5 @@
-/// What the console and `ctl` see of the objects.
+/// The native gRPC API through which the console and `ctl` list objects, show their history and
+/// rollouts, and restore them.
 @NullMarked
 package io.althing.feature.kubernetes.nativeapi;
 

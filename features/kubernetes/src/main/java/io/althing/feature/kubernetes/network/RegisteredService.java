@@ -22,9 +22,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What the registry has under the name of one Service. See [KubernetesNames].
+/// The current entries of the service registry for one Kubernetes Service. [KubernetesNames]
+/// describes their names.
 ///
-/// @param isForeign whether a client of the registry has taken the name
+/// @param isForeign whether an ordinary client of the registry already uses the name; such entries
+///     are left alone
 record RegisteredService(
         String name, @Nullable Registered<Node> node, List<Registered<ServiceInstance>> instances, boolean isForeign) {
     static RegisteredService read(RegistryView view, String name) {
@@ -36,10 +38,11 @@ record RegisteredService(
         return new RegisteredService(name, node, isForeign ? List.of() : view.instancesOn(name), isForeign);
     }
 
-    /// Returns the changes that make the registry show a Service. Each has the condition that its
-    /// record is as it was read, so a leader that was replaced overwrites nothing newer.
+    /// Returns the operations that bring the registry in sync with a Service. Each operation
+    /// applies only if its record has not changed since it was read, so a deposed leader cannot
+    /// overwrite newer data.
     ///
-    /// @param service null if it is gone
+    /// @param service the Service; null if it was deleted
     List<RegistryOperation> changesFor(@Nullable JsonNode service, List<ServiceEndpoint> endpoints) {
         if (service == null || isForeign) {
             return node == null || isForeign
@@ -82,7 +85,8 @@ record RegisteredService(
         return new Node(name, "", address.equals("None") ? "" : address, Collections.emptySortedMap(), labels);
     }
 
-    /// An instance has the first port of the Service, and all of them as labels.
+    /// Returns the registry instances for the ready endpoints. An instance uses the first port of
+    /// the Service as its port, and lists all ports in its labels.
     private Map<String, Instance> instancesOf(JsonNode service, List<ServiceEndpoint> endpoints) {
         String firstPort = service.at("/spec/ports/0/name").asText();
         Map<String, List<ServiceEndpoint>> byHost = endpoints.stream()

@@ -33,14 +33,15 @@ public final class ServiceRegistrar implements ObjectReconciler {
 
     private static final int CHANGES_MAX = 200;
 
-    /// After this time, what a client of the registry has changed is put right.
+    /// The interval at which each Service is checked again, to repair changes that clients of the
+    /// registry have made.
     private static final long RECHECK_MILLIS = 60_000;
 
     private final ReconcilerContext context;
 
     private ServiceRegistrar(ReconcilerContext context) {
         this.context = context;
-        // The last leader may not have removed all Services that are gone.
+        // Check all registered Services, because the previous leader may have missed some deletions.
         for (Registered<Node> each : read(RegistryView::nodes)) {
             String namespace = each.value().labels().get(KubernetesNames.NAMESPACE_LABEL);
             if (namespace != null) {

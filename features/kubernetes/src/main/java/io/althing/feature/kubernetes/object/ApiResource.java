@@ -3,9 +3,9 @@ package io.althing.feature.kubernetes.object;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/// One version of a kind, with its names in paths and in discovery.
+/// Identifies one API version of a kind, with the names that URL paths and discovery use.
 ///
-/// @param group empty for the core group
+/// @param group the API group; empty for the core group
 public record ApiResource(String group, String version, String plural, String kind, boolean isNamespaced) {
     public static final ApiResource NAMESPACES = new ApiResource("", "v1", "namespaces", "Namespace", false);
     public static final ApiResource NODES = new ApiResource("", "v1", "nodes", "Node", false);
@@ -30,17 +30,19 @@ public record ApiResource(String group, String version, String plural, String ki
     public static final ApiResource DEFINITIONS = new ApiResource(
             "apiextensions.k8s.io", "v1", "customresourcedefinitions", "CustomResourceDefinition", false);
 
-    /// Returns `apps/v1`, or `v1` in the core group.
+    /// Returns the group and the version, such as `apps/v1`, or only the version in the core group.
     public String apiVersion() {
         return group.isEmpty() ? version : group + "/" + version;
     }
 
-    /// Returns `deployments.apps`, as errors name a resource.
+    /// Returns the plural with its group, such as `deployments.apps`. Error messages name a
+    /// resource in this form.
     public String qualifiedPlural() {
         return group.isEmpty() ? plural : plural + "." + group;
     }
 
-    /// @param namespace is ignored for a kind without namespaces
+    /// Returns the key of an object of this kind. The namespace is ignored for a cluster-scoped
+    /// kind.
     public ObjectKey key(String namespace, String name) {
         return new ObjectKey(group, plural, isNamespaced ? namespace : "", name);
     }
@@ -53,7 +55,7 @@ public record ApiResource(String group, String version, String plural, String ki
         return key(Metadata.namespace(object), Metadata.name(object));
     }
 
-    /// Returns an object of this kind that has nothing but its name.
+    /// Returns a new object of this kind that has only its type, its name and its namespace.
     public ObjectNode newObject(String namespace, String name) {
         ObjectNode object = ObjectJson.object().put("apiVersion", apiVersion()).put("kind", kind);
         ObjectNode metadata = Metadata.of(object).put("name", name);

@@ -3,7 +3,8 @@ package io.althing.feature.kubernetes.object;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 
-/// A refused request, with the `Status` that the client gets. The texts are those that Kubernetes' clients know.
+/// Thrown to reject a request. It carries the Kubernetes `Status` that the client receives. The
+/// factory methods use the same texts as Kubernetes, because clients match on them.
 public final class ApiStatusException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -12,8 +13,8 @@ public final class ApiStatusException extends RuntimeException {
     private final ObjectNode metadata = ObjectJson.object();
     private final ObjectNode details = ObjectJson.object();
 
-    /// @param code of HTTP
-    /// @param reason such as `NotFound`
+    /// @param code the HTTP status code
+    /// @param reason the `reason` of the `Status`, such as `NotFound`
     public ApiStatusException(int code, String reason, String message) {
         super(message, null, false, false);
         this.code = code;
@@ -89,13 +90,14 @@ public final class ApiStatusException extends RuntimeException {
         return this;
     }
 
-    /// Tells the client when to try again.
+    /// Sets the number of seconds after which the client should retry, and returns this exception.
     public ApiStatusException retryAfter(int seconds) {
         details.put("retryAfterSeconds", seconds);
         return this;
     }
 
-    /// Offers a token that continues an expired list at the latest revision.
+    /// Adds a token with which the client can continue an expired list at the latest revision, and
+    /// returns this exception.
     public ApiStatusException continuedBy(String token) {
         metadata.put("continue", token);
         return this;
@@ -109,7 +111,7 @@ public final class ApiStatusException extends RuntimeException {
         return reason;
     }
 
-    /// Returns the body of the response.
+    /// Returns the `Status` object that is sent as the body of the response.
     public ObjectNode status() {
         ObjectNode status = ObjectJson.object().put("kind", "Status").put("apiVersion", "v1");
         status.set("metadata", metadata);

@@ -6,17 +6,20 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The ports at which a pod really listens. Pods that are plain processes share the address of
-/// their node, which assigns a free port for each `containerPort` and reports it in a condition.
+/// Maps the declared ports of a pod to the ports at which it really listens. Pods that are plain
+/// processes share the address of their node. So the node assigns a free port for each
+/// `containerPort`, and reports the mapping in a condition of the pod.
 public final class AssignedPorts {
-    /// The type of the condition. Its message is such as `8080=23017 9090=23018`.
+    /// The type of the pod condition whose message holds the mapping, such as `8080=23017
+    /// 9090=23018`.
     public static final String CONDITION = "althing.io/PortsAssigned";
 
     private static final Pattern PAIR = Pattern.compile("\\b(\\d{1,5})=(\\d{1,5})\\b");
 
     private AssignedPorts() {}
 
-    /// Returns the assigned port by `containerPort`; nothing for a pod with an address of its own.
+    /// Returns the assigned port for each `containerPort`. The map is empty if the pod lacks the
+    /// condition, as a pod with its own address does.
     public static Map<Integer, Integer> of(JsonNode pod) {
         Map<Integer, Integer> ports = new TreeMap<>();
         for (JsonNode condition : pod.at("/status/conditions")) {
@@ -34,7 +37,7 @@ public final class AssignedPorts {
         return of(pod).getOrDefault(containerPort, containerPort);
     }
 
-    /// Returns the message of the condition.
+    /// Formats a mapping of ports as the message of the condition.
     public static String message(Map<Integer, Integer> ports) {
         return ports.entrySet().stream()
                 .map(each -> each.getKey() + "=" + each.getValue())

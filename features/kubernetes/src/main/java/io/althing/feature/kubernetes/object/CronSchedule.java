@@ -9,25 +9,26 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 
-/// The schedule of a CronJob: five fields of cron, a name such as `@daily`, or `@every` with a duration.
-/// A time that a change to summer time leaves out is skipped, and one that occurs twice counts twice.
+/// The schedule of a CronJob: five cron fields, a name such as `@daily`, or `@every` with a
+/// duration. When daylight saving time changes, a local time that does not exist is skipped, and a
+/// local time that occurs twice fires twice.
 public final class CronSchedule {
     private static final long MINUTE_MILLIS = 60_000;
 
-    /// The longest time between two leap days.
+    /// How many years ahead [#next] searches. This is the longest gap between two leap days.
     private static final int YEARS_MAX = 8;
 
     private static final List<String> MONTHS =
             List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
     private static final List<String> WEEKDAYS = List.of("sun", "mon", "tue", "wed", "thu", "fri", "sat");
 
-    /// The bit of a field that says that it was a plain `*` or `?`.
+    /// The bit that marks a field which was written as a plain `*` or `?`.
     private static final int ANY = 63;
 
     private final ZoneId zone;
     private final long periodMillis;
 
-    /// The values of minute, hour, day, month and weekday, as bits.
+    /// One bit set of allowed values for each field: minute, hour, day, month and weekday.
     private final long[] fields;
 
     private CronSchedule(ZoneId zone, long periodMillis, long... fields) {
@@ -36,8 +37,11 @@ public final class CronSchedule {
         this.fields = fields;
     }
 
-    /// @param timeZone such as `Europe/Berlin`; empty for UTC
-    /// @throws IllegalArgumentException with the reason, if one of the two is not valid
+    /// Parses a schedule.
+    ///
+    /// @param timeZone a zone such as `Europe/Berlin`; empty for UTC
+    /// @throws IllegalArgumentException if the schedule or the time zone is invalid; the message
+    ///     gives the reason
     public static CronSchedule parse(String schedule, String timeZone) {
         if (!timeZone.isEmpty() && !ZoneId.getAvailableZoneIds().contains(timeZone)) {
             throw new IllegalArgumentException("unknown time zone " + timeZone);
@@ -107,7 +111,8 @@ public final class CronSchedule {
         return value;
     }
 
-    /// Returns the first time after another one, both since 1970; [Long#MAX_VALUE] if there is none.
+    /// Returns the first scheduled time after the given time, or [Long#MAX_VALUE] if there is none.
+    /// Times are in milliseconds since 1970.
     public long next(long afterMillis) {
         if (periodMillis > 0) {
             return afterMillis + periodMillis;
@@ -130,7 +135,8 @@ public final class CronSchedule {
         return Long.MAX_VALUE;
     }
 
-    /// Returns the last time after one and up to another, or 0. It does not visit each time between them.
+    /// Returns the latest scheduled time that is after `afterMillis` and not after `untilMillis`,
+    /// or 0 if there is none. It uses a binary search, so a long interval is cheap.
     public long latest(long afterMillis, long untilMillis) {
         if (next(afterMillis) > untilMillis) {
             return 0;
@@ -149,7 +155,8 @@ public final class CronSchedule {
         return next(low);
     }
 
-    /// If both the day and the weekday are restricted, one of them is enough.
+    /// Returns whether the schedule includes a date. As in cron, if both the day of the month and
+    /// the weekday are restricted, matching one of them is enough.
     private boolean hasDay(ZonedDateTime time) {
         boolean isDay = has(2, time.getDayOfMonth());
         boolean isWeekday = has(4, time.getDayOfWeek().getValue() % WEEKDAYS.size());

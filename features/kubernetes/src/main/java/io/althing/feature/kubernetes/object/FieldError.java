@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// One cause of an invalid object.
+/// One validation error of an object, which becomes a cause in the `Status` of the response.
 ///
-/// @param reason as in a `Status`, such as `FieldValueRequired`
-/// @param field a path such as `spec.containers[0].image`
+/// @param reason the type of the error, such as `FieldValueRequired`
+/// @param field the path of the field, such as `spec.containers[0].image`
 public record FieldError(String reason, String field, String message) {
     private static final int SHOWN_MAX = 300;
 
@@ -15,7 +15,9 @@ public record FieldError(String reason, String field, String message) {
         return new FieldError("FieldValueRequired", field, join("Required value", detail));
     }
 
-    /// @param value a text, a number or a node
+    /// Returns the error for an invalid value.
+    ///
+    /// @param value the value to show: a string, a number or a JSON node
     public static FieldError invalid(String field, Object value, String detail) {
         return new FieldError("FieldValueInvalid", field, join("Invalid value: " + show(value), detail));
     }

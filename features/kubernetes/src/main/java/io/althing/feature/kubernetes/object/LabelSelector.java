@@ -15,7 +15,10 @@ public record LabelSelector(List<Requirement> requirements) {
     private static final Pattern TERM = Pattern.compile("\\s*+(?:!\\s*+([\\w./-]++)|([\\w./-]++)"
             + "(?:\\s*+(==|=|!=|>|<)\\s*+([\\w.-]*+)|\\s++(in|notin)\\s*+\\(([\\w.,\\s-]*+)\\))?)\\s*+(,|$)");
 
-    /// @param operator `In`, `NotIn`, `Exists`, `DoesNotExist`, `Gt` or `Lt`. Any other one matches nothing
+    /// One condition on a label.
+    ///
+    /// @param operator `In`, `NotIn`, `Exists`, `DoesNotExist`, `Gt` or `Lt`. Any other operator
+    ///     matches nothing
     public record Requirement(String key, String operator, List<String> values) {
         boolean matches(JsonNode labels) {
             JsonNode value = labels.get(key);
@@ -52,9 +55,10 @@ public record LabelSelector(List<Requirement> requirements) {
         }
     }
 
-    /// Reads the form of a query, such as `app=web,tier in (a,b),!canary`.
+    /// Parses a selector in the syntax of query parameters, such as `app=web,tier in
+    /// (a,b),!canary`.
     ///
-    /// @throws ApiStatusException with the code 400 if the text is no selector
+    /// @throws ApiStatusException 400 if the text is not a valid selector
     public static LabelSelector parse(String text) {
         if (text.length() > TEXT_MAX) {
             throw ApiStatusException.badRequest("the label selector is longer than " + TEXT_MAX + " characters");
@@ -93,7 +97,8 @@ public record LabelSelector(List<Requirement> requirements) {
         return new Requirement(term.group(2), operator, List.of(term.group(4)));
     }
 
-    /// Reads the form of a spec, with `matchLabels` and `matchExpressions`. An absent one selects all.
+    /// Converts a selector from a spec, with `matchLabels` and `matchExpressions`. An absent
+    /// selector selects all objects.
     public static LabelSelector of(JsonNode selector) {
         List<Requirement> requirements = new ArrayList<>(ofLabels(selector.path("matchLabels")).requirements);
         for (JsonNode each : selector.path("matchExpressions")) {
@@ -103,7 +108,7 @@ public record LabelSelector(List<Requirement> requirements) {
         return new LabelSelector(List.copyOf(requirements));
     }
 
-    /// Reads a plain map, such as the selector of a Service.
+    /// Converts a plain map of labels, such as the selector of a Service.
     public static LabelSelector ofLabels(JsonNode labels) {
         return new LabelSelector(ObjectJson.textMap(labels).entrySet().stream()
                 .map(each -> new Requirement(each.getKey(), "In", List.of(each.getValue())))
@@ -120,7 +125,7 @@ public record LabelSelector(List<Requirement> requirements) {
         return true;
     }
 
-    /// Returns the form of a query.
+    /// Returns the selector in the syntax of query parameters.
     @Override
     public String toString() {
         return requirements.stream().map(Requirement::toString).collect(Collectors.joining(","));

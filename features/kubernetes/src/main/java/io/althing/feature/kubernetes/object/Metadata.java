@@ -5,11 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 
-/// Reads the `metadata` of an object. An absent field is empty or 0.
+/// Reads the `metadata` of an object. For an absent field, the methods return an empty value or 0.
 public final class Metadata {
     private Metadata() {}
 
-    /// Returns the metadata for a change, and adds it if it is absent.
+    /// Returns the object's metadata for modification, and first adds it to the object if it is
+    /// absent.
     public static ObjectNode of(ObjectNode object) {
         return object.withObjectProperty("metadata");
     }

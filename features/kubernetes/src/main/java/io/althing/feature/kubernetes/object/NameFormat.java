@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The forms of names and keys, with the errors that users of Kubernetes know.
+/// The syntax rules for names and keys. Their error messages are the same as in Kubernetes.
 public enum NameFormat {
     DNS_LABEL,
     DNS_SUBDOMAIN,
@@ -12,7 +12,7 @@ public enum NameFormat {
     /// The key of a label or of an annotation, such as `example.com/tier`.
     QUALIFIED_NAME,
     LABEL_VALUE,
-    /// Any name that a path can hold, such as that of a role.
+    /// Any name that is valid as one segment of a URL path, such as the name of a role.
     PATH_SEGMENT,
     /// A key of a ConfigMap or a Secret.
     DATA_KEY,
@@ -58,7 +58,8 @@ public enum NameFormat {
             "key-name");
 
     private record Form(Pattern pattern, int lengthMax, String rule) {
-        /// A longer text is not matched: the matcher needs stack for each repetition of a group.
+        /// Longer texts are not matched against the pattern, because the matcher needs stack space
+        /// for each repetition of a group. They fail the length check anyway.
         private static final int MATCHED_MAX = 512;
 
         Form(Pattern pattern, int lengthMax, String rule, String... examples) {
@@ -85,7 +86,7 @@ public enum NameFormat {
         }
     }
 
-    /// Returns all that is wrong with a text.
+    /// Returns a message for each rule that the text violates; an empty list if the text is valid.
     public List<String> errors(String text) {
         return switch (this) {
             case DNS_LABEL ->

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes objects as JSON. A tree that was passed to other code is never changed: copy it first.
+/// Helpers to parse, write and read objects as JSON trees. By convention, a tree that was passed to
+/// other code is never modified: copy it first.
 public final class ObjectJson {
     private static final int DEPTH_MAX = 200;
 
@@ -32,7 +33,7 @@ public final class ObjectJson {
                             .maxNestingDepth(DEPTH_MAX)
                             .build())
                     .build())
-            // One class for all integers, so that equal numbers are equal nodes.
+            // Parse all integers as longs, so that nodes with equal numbers are equal.
             .enable(DeserializationFeature.USE_LONG_FOR_INTS)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .nodeFactory(new LongNumbers())
@@ -48,7 +49,9 @@ public final class ObjectJson {
         return MAPPER.createArrayNode();
     }
 
-    /// @throws ApiStatusException with the code 400 unless the bytes are JSON
+    /// Parses any JSON value.
+    ///
+    /// @throws ApiStatusException 400 if the bytes are not valid JSON
     public static JsonNode parse(byte[] json) {
         try {
             return MAPPER.readTree(json);
@@ -59,7 +62,9 @@ public final class ObjectJson {
         }
     }
 
-    /// @throws ApiStatusException with the code 400 unless the bytes are a JSON object
+    /// Parses a JSON object.
+    ///
+    /// @throws ApiStatusException 400 if the bytes are not a JSON object
     public static ObjectNode parseObject(byte[] json) {
         if (parse(json) instanceof ObjectNode object) {
             return object;
@@ -75,20 +80,21 @@ public final class ObjectJson {
         }
     }
 
-    /// Removes the fields whose value is an empty text, as Kubernetes omits them, and returns the object.
+    /// Removes the fields whose value is the empty string, as Kubernetes omits them. The object is
+    /// modified in place and returned.
     public static ObjectNode withoutEmptyTexts(ObjectNode object) {
         object.properties().removeIf(each -> "".equals(each.getValue().textValue()));
         return object;
     }
 
-    /// Returns the texts of an array; none if the node is missing.
+    /// Returns the items of an array as strings; an empty list if the node is missing.
     public static List<String> texts(JsonNode array) {
         List<String> texts = new ArrayList<>(array.size());
         array.forEach(each -> texts.add(each.asText()));
         return texts;
     }
 
-    /// Removes elements from an array, and returns it.
+    /// Removes the matching items from an array, in place, and returns the array.
     public static ArrayNode removeIf(ArrayNode array, Predicate<JsonNode> isRemoved) {
         for (int i = array.size() - 1; i >= 0; i--) {
             if (isRemoved.test(array.get(i))) {
@@ -98,12 +104,13 @@ public final class ObjectJson {
         return array;
     }
 
-    /// Returns the items of an array; none if the node is missing.
+    /// Returns the items of an array as a stream, which is empty if the node is missing.
     public static Stream<JsonNode> stream(JsonNode array) {
         return StreamSupport.stream(array.spliterator(), false);
     }
 
-    /// Returns the fields of an object as texts, ordered by name; none if the node is missing.
+    /// Returns the fields of an object as strings, ordered by name; an empty map if the node is
+    /// missing.
     public static Map<String, String> textMap(JsonNode object) {
         Map<String, String> texts = new TreeMap<>();
         object.properties()
@@ -111,7 +118,7 @@ public final class ObjectJson {
         return texts;
     }
 
-    /// Makes `put("replicas", 1)` equal to a parsed `1`.
+    /// Creates a long node for every int, so that `put("replicas", 1)` equals a parsed `1`.
     private static final class LongNumbers extends JsonNodeFactory {
         private static final long serialVersionUID = 1L;
 

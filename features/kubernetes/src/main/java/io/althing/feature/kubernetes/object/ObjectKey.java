@@ -2,9 +2,9 @@ package io.althing.feature.kubernetes.object;
 
 import java.util.Comparator;
 
-/// Names one object, in all its versions.
+/// Identifies one object, independently of its API version.
 ///
-/// @param namespace empty for a kind without namespaces
+/// @param namespace the namespace; empty for a cluster-scoped kind
 public record ObjectKey(String group, String plural, String namespace, String name) implements Comparable<ObjectKey> {
     private static final Comparator<ObjectKey> ORDER = Comparator.comparing(ObjectKey::group)
             .thenComparing(ObjectKey::plural)

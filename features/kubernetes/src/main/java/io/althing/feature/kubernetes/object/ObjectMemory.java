@@ -4,10 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Estimates the bytes of heap that an object takes as a tree, which can be 60 times those of its
-/// JSON.
+/// Estimates the bytes of heap that an object needs as a parsed tree. That can be 60 times the size
+/// of its JSON.
 public final class ObjectMemory {
-    /// A node with its place in its parent. An object or an array takes twice as much.
+    /// The estimated size of one node, including its entry in its parent. An object or an array
+    /// counts twice.
     private static final int VALUE_BYTES = 100;
 
     private static final byte[] MANAGED_FIELDS = "\"managedFields\":".getBytes(StandardCharsets.UTF_8);
@@ -23,12 +24,15 @@ public final class ObjectMemory {
         return value.isTextual() ? bytes + value.textValue().length() : bytes;
     }
 
-    /// @param json without white space
+    /// Estimates the size of the tree from its JSON, without parsing it.
+    ///
+    /// @param json compact JSON, without white space
     public static long of(byte[] json) {
         return scan(json, true);
     }
 
-    /// Counts only the text of `metadata.managedFields`, for which controllers build no tree.
+    /// Estimates the size of the tree from its JSON, but counts `metadata.managedFields` only as
+    /// text, because controllers build no tree for it.
     public static long withoutManagedFields(byte[] json) {
         return scan(json, false);
     }

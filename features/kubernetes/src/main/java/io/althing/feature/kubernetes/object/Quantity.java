@@ -13,7 +13,7 @@ public record Quantity(BigDecimal value) {
             "([+-]?(?:\\d{1,30}(?:\\.\\d{0,30})?|\\.\\d{1,30}))(?:([KMGTPE])i|([numkMGTPE])|[eE]([+-]?\\d{1,2}))?");
     private static final BigDecimal LONG_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
 
-    /// Returns the amount, or nothing if the text is no quantity.
+    /// Parses a quantity. The result is empty if the text is not a valid quantity.
     public static Optional<Quantity> parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) {
@@ -30,12 +30,14 @@ public record Quantity(BigDecimal value) {
         return Optional.of(new Quantity(value.stripTrailingZeros()));
     }
 
-    /// Returns the thousandths of a node's amount, rounded up; 0 if the node is absent or no quantity.
+    /// Returns the quantity in a JSON node in thousandths of its unit, rounded up; 0 if the node is
+    /// absent or invalid.
     public static long millis(JsonNode amount) {
         return scaled(amount, 3);
     }
 
-    /// Like [#millis], in whole units.
+    /// Returns the quantity in a JSON node in whole units, rounded up; 0 if the node is absent or
+    /// invalid.
     public static long units(JsonNode amount) {
         return scaled(amount, 0);
     }

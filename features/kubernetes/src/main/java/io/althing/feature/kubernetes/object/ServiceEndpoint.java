@@ -8,20 +8,22 @@ import java.util.List;
 
 /// One port of one endpoint in an EndpointSlice.
 ///
-/// @param name its `hostname`, or the name of its pod; empty if it has neither
-/// @param portName that of the Service's port
-/// @param port 0 in a slice without ports
-/// @param isServing whether it responds, even if it is being deleted
+/// @param name the endpoint's `hostname`, or else the name of its pod; empty if it has neither
+/// @param portName the name of the port in the Service
+/// @param port the port number; 0 in a slice without ports
+/// @param isServing whether the endpoint can serve requests. Unlike `isReady`, this can be true
+///     while the pod terminates
 public record ServiceEndpoint(
         InetAddress address, String name, String node, String portName, int port, boolean isReady, boolean isServing) {
     private static final String SERVICE_LABEL = "kubernetes.io/service-name";
 
-    /// Returns the name of a slice's Service; empty if it has none.
+    /// Returns the name of the Service that a slice belongs to; empty if it has none.
     public static String serviceOf(JsonNode slice) {
         return slice.at("/metadata/labels").path(SERVICE_LABEL).asText("");
     }
 
-    /// Returns the endpoints that have an IP address.
+    /// Returns one entry for each endpoint and port of the slices. Endpoints without an IP address
+    /// are skipped.
     public static List<ServiceEndpoint> of(Collection<? extends JsonNode> slices) {
         List<ServiceEndpoint> all = new ArrayList<>();
         for (JsonNode slice : slices) {
@@ -47,7 +49,7 @@ public record ServiceEndpoint(
                     isReady,
                     endpoint.at("/conditions/serving").asBoolean(isReady)));
         } catch (IllegalArgumentException _) {
-            // The address type FQDN has no meaning in Kubernetes either.
+            // Skip an address of the type FQDN. Kubernetes defines no behaviour for that type either.
         }
     }
 }

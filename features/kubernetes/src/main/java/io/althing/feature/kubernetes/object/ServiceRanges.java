@@ -2,8 +2,8 @@ package io.althing.feature.kubernetes.object;
 
 import java.util.regex.Pattern;
 
-/// The addresses and ports that Services get. The addresses are loopback addresses, so that the agent
-/// of each node can listen on them without being root.
+/// The ranges from which cluster IPs and node ports are allocated. Cluster IPs are loopback
+/// addresses, so that the agent of each node can listen on them without being root.
 public final class ServiceRanges {
     public static final String ADDRESSES = "127.96.0.0/12";
     public static final int ADDRESS_COUNT = 1 << 20;
@@ -19,7 +19,9 @@ public final class ServiceRanges {
         return ADDRESS.matcher(address).matches();
     }
 
-    /// @param index below [#ADDRESS_COUNT]
+    /// Returns the cluster IP with the given index in the range.
+    ///
+    /// @param index from 0 to [#ADDRESS_COUNT] - 1
     public static String address(int index) {
         return "127." + (96 + (index >> 16)) + "." + (index >> 8 & 0xff) + "." + (index & 0xff);
     }

@@ -8,7 +8,8 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
 
-/// The two forms of time in objects: `Time` with seconds and `MicroTime`, both in RFC 3339 and UTC.
+/// Formats and parses the two time types of Kubernetes: `Time` has whole seconds, and `MicroTime`
+/// has microseconds. Both use RFC 3339 and UTC.
 public final class Timestamps {
     private static final DateTimeFormatter MICROS = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
@@ -24,7 +25,7 @@ public final class Timestamps {
         return MICROS.format(Instant.ofEpochMilli(epochMillis));
     }
 
-    /// Returns the milliseconds since 1970, or 0 if the node is absent or no time.
+    /// Parses a timestamp to milliseconds since 1970. Returns 0 if the node is absent or invalid.
     public static long millis(JsonNode time) {
         try {
             return time.isTextual()

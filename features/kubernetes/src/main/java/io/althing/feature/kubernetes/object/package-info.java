@@ -1,4 +1,4 @@
-/// What all objects of Kubernetes have in common: names, metadata, selectors and errors.
+/// The basic types for all Kubernetes objects: names, metadata, selectors and errors.
 @NullMarked
 package io.althing.feature.kubernetes.object;
 

@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The OpenAPI documents of a list of resources. Each is made when it is first asked for, which can
-/// take some tenths of a second. Any thread. The returned arrays must not be changed.
+/// Generates and caches the OpenAPI documents for a list of resources. Each document is generated
+/// on first use, which can take a few hundred milliseconds. Callers must not modify the returned
+/// arrays. Thread-safe.
 public final class OpenApiDocuments {
     private static final String RELEASE = "v1.34.3";
 
@@ -40,7 +41,9 @@ public final class OpenApiDocuments {
         });
     }
 
-    /// @param path such as `api/v1` or `apis/apps/v1`
+    /// Returns the OpenAPI 3 document of one group version; empty if it is not served.
+    ///
+    /// @param path the group version's path, such as `api/v1` or `apis/apps/v1`
     public Optional<byte[]> v3(String path) {
         return Optional.ofNullable(byPath.get(path))
                 .map(served -> documents.computeIfAbsent(path, _ -> {
@@ -74,7 +77,8 @@ public final class OpenApiDocuments {
         return document;
     }
 
-    /// Hashes what a document is made from, so that the index does not load all definitions.
+    /// Hashes the inputs of a document instead of the document itself, so that building the index
+    /// need not load all schema definitions.
     private static String hash(List<Resource> served) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The paths of resources with their operations. Clients read from them which kind a resource has,
-/// which patches it takes, and that the server validates fields.
+/// Generates the `paths` section of an OpenAPI document. Clients read from it which kind a resource
+/// has, which patch types it accepts, and that the server validates fields.
 final class OpenApiPaths {
     private static final List<String> WRITE_OPTIONS = List.of("dryRun", "fieldManager", "fieldValidation");
     private static final List<String> LIST_OPTIONS = List.of(
@@ -37,7 +37,7 @@ final class OpenApiPaths {
         this.isV3 = isV3;
     }
 
-    /// Returns `api/v1` or `apis/apps/v1`.
+    /// Returns the path prefix of a type's group version, such as `api/v1` or `apis/apps/v1`.
     static String prefix(ApiResource type) {
         return (type.group().isEmpty() ? "api/" : "apis/") + type.apiVersion();
     }

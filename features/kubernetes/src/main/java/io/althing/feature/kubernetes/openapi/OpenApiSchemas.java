@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The schemas of some resources and of all types that they refer to.
+/// Collects the OpenAPI schemas of the given resources, and of all types that they refer to.
 final class OpenApiSchemas {
     static final String KINDS = "x-kubernetes-group-version-kind";
     static final String V3_REFERENCE = "#/components/schemas/";
@@ -71,7 +71,8 @@ final class OpenApiSchemas {
         }
     }
 
-    /// A definition cannot replace a published type, although its group can give it the same name.
+    /// Adds the schemas of a custom resource and of its list. They never replace a published type,
+    /// although the group of a custom resource can produce the same name.
     private void addCustom(Resource resource) {
         ApiResource type = resource.type();
         ObjectNode schema = resource.schema().definition() instanceof ObjectNode definition
@@ -119,10 +120,11 @@ final class OpenApiSchemas {
         }
     }
 
-    /// Leaves out what version 2 cannot say, so that a client that validates with it refuses nothing
-    /// that the server accepts.
+    /// Converts a schema to OpenAPI 2. Constraints that version 2 cannot express are left out, so
+    /// that a client that validates with it rejects nothing that the server accepts.
     ///
-    /// @param isPublished whether defaults are the zero values of Go, which do not satisfy `required`
+    /// @param isPublished whether this is a built-in type. Its defaults are Go's zero values, so a
+    ///     field with a default stays required
     private static ObjectNode toV2(JsonNode schema, boolean isPublished) {
         ObjectNode result = ObjectJson.object();
         schema.properties().forEach(each -> result.set(each.getKey(), each.getValue()));

@@ -104,7 +104,7 @@ final class SwaggerProtobuf {
         return result.extensions(31, schema);
     }
 
-    /// The value of an extension is YAML, which JSON is.
+    /// Writes the `x-` extensions. Their values must be YAML, and JSON is valid YAML.
     private SwaggerProtobuf extensions(int number, JsonNode holder) {
         for (var each : holder.properties()) {
             if (each.getKey().startsWith("x-") && !each.getKey().equals("x-kubernetes-validations")) {

@@ -20,12 +20,13 @@ final class JsonPatch {
 
     private static final Pattern INDEX = Pattern.compile("-?\\d{1,9}");
 
-    /// Moving an item of an array costs about this much less than making a value.
+    /// Shifting this many array items costs as much of the budget as creating one value.
     private static final int SHIFTS_PER_VALUE = 256;
 
     private final ValueBudget budget = new ValueBudget("the patch");
 
-    /// Has the document under the empty name, so that the root is a place like any other.
+    /// Holds the document in a field with the empty name, so that operations can treat the root
+    /// like any other field.
     private final ObjectNode holder = ObjectJson.object();
 
     private record Place(JsonNode parent, String name, int depth, String pointer) {}
@@ -91,7 +92,8 @@ final class JsonPatch {
         return place;
     }
 
-    /// A negative index counts from the end, as in Kubernetes. Returns -1 if there is no such item.
+    /// Parses an array index. A negative index counts from the end, as in Kubernetes. Returns -1 if
+    /// the index is invalid or out of range.
     private static int index(Place place, int size) {
         int index = INDEX.matcher(place.name).matches() ? Integer.parseInt(place.name) : size;
         return index >= size || index < -size ? -1 : index < 0 ? index + size : index;
@@ -125,7 +127,8 @@ final class JsonPatch {
         }
     }
 
-    /// Kubernetes lets `replace` add a field to an object, and clients rely on it.
+    /// Executes `replace`. Unlike in the RFC, it may add a missing field to an object, because
+    /// Kubernetes allows that and clients rely on it.
     private void replace(Place place, JsonNode value) {
         if (place.parent instanceof ArrayNode array) {
             existing(place);

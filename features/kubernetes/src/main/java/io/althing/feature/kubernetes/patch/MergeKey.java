@@ -11,9 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Tells the items of a list apart in a strategic merge patch, and puts them in order.
+/// Identifies and orders the items of a list in a strategic merge patch.
 ///
-/// @param field whose value names an item; empty if the items are scalars
+/// @param field the field whose value identifies an item; empty if the items are scalars
 record MergeKey(String field, ValueBudget budget) {
     String of(JsonNode item) {
         JsonNode key = field.isEmpty() ? item : item.path(field);
@@ -38,7 +38,7 @@ record MergeKey(String field, ValueBudget budget) {
         return positions;
     }
 
-    /// Refuses a patch whose items are not in the order that it asks for.
+    /// Rejects a patch whose items are not in the order of its `$setElementOrder` list.
     void checkOrder(List<JsonNode> items, JsonNode order, String list) {
         int matched = 0;
         for (JsonNode next : order) {
@@ -52,8 +52,9 @@ record MergeKey(String field, ValueBudget budget) {
         }
     }
 
-    /// Returns the items that `order` names in that order. Each other item comes before the first of
-    /// those that it preceded in `old`, but not before a new one.
+    /// Returns the items in their final order. Items that `order` names take that order. Each other
+    /// item is inserted before the first named item that it preceded in `old`, and never directly
+    /// before an item that is new.
     ArrayNode arrange(Iterable<JsonNode> items, Iterable<JsonNode> order, Iterable<JsonNode> old) {
         record Ranked(JsonNode item, int wanted, int before) {}
         Map<String, Integer> wanted = positions(order);

@@ -6,9 +6,9 @@ import io.althing.feature.kubernetes.object.ApiStatusException;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.schema.TypeSchema;
 
-/// The three kinds of patch that describe a change. Each method returns a new object, or throws an
-/// [ApiStatusException]: 400 for a malformed patch, 422 for one that does not fit the object, and 413
-/// beyond the limits of [ValueBudget].
+/// Applies JSON patches, merge patches and strategic merge patches. Each method returns a new
+/// object, or throws an [ApiStatusException]: 400 for a malformed patch, 422 for a patch that
+/// cannot be applied to the object, and 413 if it exceeds the limits of [ValueBudget].
 public final class Patches {
     private Patches() {}
 

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 
-/// Applies one strategic merge patch. It changes both the object and the patch.
+/// Applies one strategic merge patch. It modifies both the object and the patch, so pass copies.
 final class StrategicPatch {
     private static final String DIRECTIVE = "$patch";
     private static final String RETAIN_KEYS = "$retainKeys";
@@ -86,7 +86,8 @@ final class StrategicPatch {
         }
     }
 
-    /// Returns a value that is new in the object, where deletions have nothing to delete.
+    /// Removes the directives, and optionally the nulls, from a patch value that is new in the
+    /// object. There is no old value that they could delete.
     private static JsonNode withoutDirectives(JsonNode value, boolean dropsNulls) {
         if (value instanceof ObjectNode object) {
             object.properties()

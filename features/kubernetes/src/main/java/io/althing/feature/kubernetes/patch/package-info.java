@@ -1,4 +1,4 @@
-/// JSON patch, merge patch and strategic merge patch.
+/// Applies JSON patches, merge patches and strategic merge patches.
 @NullMarked
 package io.althing.feature.kubernetes.patch;
 

@@ -3,11 +3,12 @@ package io.althing.feature.kubernetes.rbac;
 import io.althing.feature.kubernetes.object.ApiResource;
 import io.althing.feature.kubernetes.object.ApiStatusException;
 
-/// What a user wants to do. When a role is judged, each part can be `*`.
+/// An action that a user wants to perform, to be checked against permissions. When the permissions
+/// of a role are checked for escalation, each part can be `*`.
 ///
-/// @param namespace empty for a kind without namespaces, and for all namespaces
-/// @param name empty for all objects
-/// @param path of a request that is not about a resource; else empty
+/// @param namespace the namespace; empty for a cluster-scoped kind, and for all namespaces
+/// @param name the name of the object; empty for all objects
+/// @param path the URL path of a request that is not about a resource; otherwise empty
 public record AccessRequest(
         String verb, String group, String plural, String subresource, String namespace, String name, String path) {
     public AccessRequest(String verb, String group, String plural, String subresource, String namespace, String name) {
@@ -31,7 +32,7 @@ public record AccessRequest(
         return verb.equals("get") || verb.equals("list") || verb.equals("watch");
     }
 
-    /// Returns the error for a user who may not do this.
+    /// Returns the 403 error for a user who may not perform this action.
     public ApiStatusException refusal(String user) {
         String cannot = "User \"" + user + "\" cannot " + verb;
         if (!path.isEmpty()) {

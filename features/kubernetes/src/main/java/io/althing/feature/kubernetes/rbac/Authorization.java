@@ -23,12 +23,17 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Decides what users may do. A request is allowed if authentication is off, if the user is in
-/// `system:masters`, if the cluster's roles grant the key of the object, or if a binding grants it.
-/// It judges by this member's own state. Any thread; never waits for other members.
+/// Decides what users may do. A request is allowed if one of these holds:
 ///
-/// Only the name and the groups of a [UserInfo] grant anything. Its caller can be the user who has
-/// issued a token, or who impersonates another one.
+/// - Authentication is off.
+/// - The user is in the group `system:masters`.
+/// - A role of the cluster grants access to the key of the object (see [KeyPermissions]).
+/// - A RoleBinding or ClusterRoleBinding grants the request.
+///
+/// Only the name and the groups of a [UserInfo] grant anything. Its caller does not, because that
+/// can be the user who issued a token, or who impersonates another user.
+///
+/// Decisions use this member's local state and never wait for other members. Thread-safe.
 public final class Authorization {
     public static final String GROUP = "rbac.authorization.k8s.io";
     public static final ApiResource ROLES = new ApiResource(GROUP, "v1", "roles", "Role", true);
@@ -42,7 +47,8 @@ public final class Authorization {
     public static final String SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
     private static final String UNAUTHENTICATED = "system:unauthenticated";
 
-    /// Followed by a role of the cluster: the group of its users.
+    /// The prefix of the group for a role of the cluster. For example, users with the role `ops`
+    /// are in the group `althing:ops`.
     private static final String ROLE_PREFIX = "althing:";
 
     private final Supplier<AuthState> auth;
@@ -53,15 +59,15 @@ public final class Authorization {
         this.objects = objects;
     }
 
-    /// Returns a user of the cluster as Kubernetes sees it.
+    /// Returns the Kubernetes identity of a user of the cluster.
     public UserInfo userOf(Caller caller) {
         String name = caller.user();
         return name == null ? new UserInfo(caller, "system:anonymous", List.of(UNAUTHENTICATED)) : named(caller, name);
     }
 
-    /// Returns a user of the cluster or a service account with its groups.
+    /// Returns the identity, with its groups, of the named cluster user or service account.
     ///
-    /// @param caller whose limits apply
+    /// @param caller the user whose limits apply
     public UserInfo named(Caller caller, String name) {
         List<String> groups = new ArrayList<>();
         String[] account = name.split(":", -1);
@@ -77,8 +83,9 @@ public final class Authorization {
         return new UserInfo(caller, name, List.copyOf(groups));
     }
 
-    /// While authentication is off, a user that is impersonated or reviewed still has only its roles, so
-    /// that tests of an operator's roles can fail.
+    /// Returns whether a user needs no permission checks. While authentication is off, an
+    /// impersonated or reviewed user still has only its own roles, so that tests of an operator's
+    /// roles can fail.
     public boolean allowsEverything(UserInfo user) {
         return user.groups().contains(MASTERS)
                 || (!auth.get().isEnabled()
@@ -91,14 +98,16 @@ public final class Authorization {
                 || allowsByRules(boundRules(user, request.namespace()), request);
     }
 
-    /// @throws ApiStatusException with the code 403 unless the request is allowed
+    /// Checks that a user may perform an action.
+    ///
+    /// @throws ApiStatusException 403 if the request is not allowed
     public void require(UserInfo user, AccessRequest request) {
         if (!allows(user, request)) {
             throw request.refusal(user.name());
         }
     }
 
-    /// Returns the first few of the permissions that the user does not have.
+    /// Returns up to ten of the wanted permissions that the user does not have.
     List<AccessRequest> missing(UserInfo user, String namespace, List<AccessRequest> wanted) {
         List<JsonNode> rules = boundRules(user, namespace);
         return wanted.stream()
@@ -177,7 +186,7 @@ public final class Authorization {
         };
     }
 
-    /// Returns the rules of the role that a binding refers to; nothing if there is no such role.
+    /// Returns the rules of the role that a binding refers to; empty if that role does not exist.
     Optional<List<JsonNode>> rulesOf(JsonNode roleRef, String namespace) {
         String name = roleRef.path("name").asText();
         Optional<ObjectNode> role = roleRef.path("kind").asText().equals(ROLES.kind())
@@ -186,8 +195,8 @@ public final class Authorization {
         return role.map(this::aggregatedRules);
     }
 
-    /// No controller copies the rules of the roles that an `aggregationRule` selects: they count
-    /// here.
+    /// Returns the rules of a role, including those of all roles that its `aggregationRule`
+    /// selects. Unlike in Kubernetes, no controller copies these rules into the role.
     private List<JsonNode> aggregatedRules(ObjectNode role) {
         List<JsonNode> rules = new ArrayList<>();
         Set<String> seen = new TreeSet<>(Set.of(Metadata.name(role)));

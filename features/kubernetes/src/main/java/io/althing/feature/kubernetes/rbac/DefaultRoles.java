@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The roles that a cluster has from its first use on. `view`, `edit` and `admin` are meant for a
-/// binding in one namespace, and grant what they grant in Kubernetes.
+/// Defines the ClusterRoles that are created when the API is first used. `view`, `edit` and `admin`
+/// are meant to be bound in one namespace, and grant the same as in Kubernetes.
 public final class DefaultRoles {
     static final String READ = "get list watch";
     static final String WRITE = "create update patch delete deletecollection";
@@ -37,7 +37,7 @@ public final class DefaultRoles {
                                 rule("create", "authentication.k8s.io", "tokenreviews"),
                                 rule("create", "authorization.k8s.io", "subjectaccessreviews"))),
                 role("system:node", node()),
-                // For the namespace kube-node-lease, where nodes keep the keys of their logs.
+                // Bind this role in the namespace kube-node-lease, where nodes store their log keys.
                 role("system:node-keys", List.of(rule("get create update", "", "secrets"))));
     }
 
@@ -99,7 +99,8 @@ public final class DefaultRoles {
                 rule(WRITE, "policy", "poddisruptionbudgets"));
     }
 
-    /// What `althing agent --node` needs, except for the secret with the key of its logs.
+    /// Returns the rules that `althing agent --node` needs, except for writing the Secret with its
+    /// log key.
     private static List<JsonNode> node() {
         return List.of(
                 rule("get create update", "", "nodes"),
@@ -120,7 +121,9 @@ public final class DefaultRoles {
         return role;
     }
 
-    /// @param partOf the role that aggregates this one; empty for none
+    /// Returns a role that also includes the rules of all roles labelled `aggregate-to-NAME`.
+    ///
+    /// @param partOf the role that in turn includes this role; empty for none
     private static ObjectNode aggregating(String name, String partOf, List<JsonNode> rules) {
         ObjectNode role = role(name, rules);
         role.putObject("aggregationRule")

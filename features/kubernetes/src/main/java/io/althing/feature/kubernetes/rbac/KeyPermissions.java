@@ -6,20 +6,23 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import java.util.Set;
 
-/// Translates requests into ranges of keys, which the cluster's roles grant. The key of an object
-/// is `kubernetes/NAMESPACE/PLURAL.GROUP/NAME`, with `_cluster` for a kind without namespaces.
+/// Checks requests against the key permissions of the cluster's own roles. The key of an object is
+/// `kubernetes/NAMESPACE/PLURAL.GROUP/NAME`, with `_cluster` as the namespace of a cluster-scoped
+/// kind.
 final class KeyPermissions {
     private static final String ALL = "kubernetes/";
     private static final String NO_NAMESPACE = "_cluster";
 
-    /// These lead to other rights than those on the object that they name.
+    /// Verbs that give more rights than access to the named object. They need permission for the
+    /// whole namespace.
     private static final Set<String> POWERFUL_VERBS = Set.of("*", "bind", "escalate", "impersonate");
 
     private KeyPermissions() {}
 
-    /// A write needs the permission to read, too, because its response has the object.
+    /// Returns whether the user's key permissions allow a request. A write also needs the read
+    /// permission, because its response contains the object.
     ///
-    /// @param hasNoNamespaces whether the kind is known to have none
+    /// @param hasNoNamespaces whether the kind is known to be cluster-scoped
     static boolean allows(Authorizer authorizer, String user, AccessRequest request, boolean hasNoNamespaces) {
         return allows(authorizer, user, request, range(request, request.namespace()))
                 || hasNoNamespaces
@@ -34,7 +37,8 @@ final class KeyPermissions {
     }
 
     private static KeyRange range(AccessRequest request, String namespace) {
-        // A header or a review can name any namespace, such as shop/pods.
+        // A header or a review can name any namespace. One with a slash, such as shop/pods, must not match a
+        // narrower key range.
         if (namespace.isEmpty() || namespace.contains("/")) {
             return KeyRange.prefix(Bytes.utf8(ALL));
         }

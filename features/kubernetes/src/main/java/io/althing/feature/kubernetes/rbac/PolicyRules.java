@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/// The meaning of the rules in roles.
+/// Evaluates and builds the `rules` of RBAC roles.
 final class PolicyRules {
     @Limit(of = "combinations of verbs, groups, resources and names in a role that is checked for escalation")
     private static final int COMBINATIONS_MAX = 20_000;
@@ -48,7 +48,7 @@ final class PolicyRules {
         return false;
     }
 
-    /// Returns each single permission that the rules grant.
+    /// Expands rules into the individual permissions that they grant.
     static List<AccessRequest> permissions(List<JsonNode> rules, String namespace) {
         List<AccessRequest> all = new ArrayList<>();
         for (JsonNode rule : rules) {
@@ -77,7 +77,7 @@ final class PolicyRules {
         return all;
     }
 
-    /// Returns a rule. Each argument has words that are separated by spaces.
+    /// Builds a rule. `verbs` and `resources` are lists separated by spaces.
     static ObjectNode rule(String verbs, String group, String resources) {
         ObjectNode rule = ObjectJson.object();
         Stream.of(verbs.split(" ")).forEach(rule.putArray("verbs")::add);

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The checks of permissions that need the object: a user can grant only what it holds, and an
-/// update or a patch that creates an object needs the verb `create`.
+/// Performs the permission checks that need the written object. A user can grant only permissions
+/// that the user holds. An update or a patch that creates an object also needs the verb `create`.
 public final class RbacAdmission implements Admission {
     private final Authorization authorization;
 
@@ -69,7 +69,8 @@ public final class RbacAdmission implements Admission {
         }
     }
 
-    /// Labels belong to it, because they add a role to those that aggregate.
+    /// Returns the fields of a role or a binding that affect permissions. Labels are among them,
+    /// because they can add a role to an aggregated role.
     private static List<JsonNode> grant(ObjectNode object) {
         return Stream.of("/rules", "/aggregationRule", "/subjects", "/roleRef", "/metadata/labels")
                 .map(object::at)

@@ -7,12 +7,12 @@ import io.althing.feature.kubernetes.object.UserInfo;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A write while it is checked.
+/// The context of a write, as validation and admission checks see it.
 ///
-/// @param subresource such as `status`; empty for the object itself
+/// @param subresource the written subresource, such as `status`; empty for the object itself
 /// @param old the stored object in the version of the request; null for a creation
-/// @param nowMillis the cluster's time
-/// @param warnings takes texts for the header `Warning`
+/// @param nowMillis the cluster time, in milliseconds since 1970
+/// @param warnings receives the texts for the response header `Warning`
 public record ObjectWrite(
         Operation operation,
         ApiResource type,

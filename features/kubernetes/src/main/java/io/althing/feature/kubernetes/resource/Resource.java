@@ -15,26 +15,29 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One served version of a kind, with its own rules. The rules for metadata, `status` and `generation` are the same
-/// for all kinds and are not here. Methods are pure, except for [#convert].
+/// One served version of a kind, with the rules that are specific to it. The rules for metadata,
+/// `status` and `generation` are common to all kinds, and are implemented elsewhere. Methods do no
+/// I/O, except for [#convert], which may call a webhook.
 ///
-/// A write calls [#setDefaults], mutating admission, [#setDefaults] again, [#prepare], [#validate], and validating
-/// admission, in this order.
+/// A write runs these steps in order: [#setDefaults], mutating admission, [#setDefaults] again,
+/// [#prepare], [#validate], and validating admission.
 public interface Resource {
     /// A column of `kubectl get`.
     ///
-    /// @param priority 0, or more for a column of `-o wide`
+    /// @param priority 0 for a column that is always shown; greater for one that is shown only with
+    ///     `-o wide`
     record Column(String name, String type, String format, String description, int priority) {}
 
-    /// Where the subresource `scale` finds its fields, as JSON pointers.
+    /// The JSON pointers to the fields that the subresource `scale` reads and writes.
     ///
-    /// @param selector points to a text, to a map or to a label selector; empty for none
+    /// @param selector points to a string, a map of labels or a label selector; empty if the kind
+    ///     has none
     record ScalePaths(String specReplicas, String statusReplicas, String selector) {}
 
-    /// Something that only one object of the cluster may have, such as a node port.
+    /// A value that only one object in the cluster may hold, such as a node port.
     ///
-    /// @param name such as `port/30001`
-    /// @param ifTaken the cause that is reported if another object has it
+    /// @param name the unique name of the value, such as `port/30001`
+    /// @param ifTaken the error to report if another object holds the value
     record Claim(String name, FieldError ifTaken) {}
 
     ApiResource type();
@@ -62,8 +65,8 @@ public interface Resource {
         return List.of();
     }
 
-    /// Returns whether a definition has added this kind. Its updates need a `resourceVersion`, and it has no strategic
-    /// merge patch.
+    /// Returns whether a CustomResourceDefinition defines this kind. Updates of a custom kind need
+    /// a `resourceVersion`, and strategic merge patches are not supported for it.
     default boolean isCustom() {
         return false;
     }
@@ -80,7 +83,8 @@ public interface Resource {
                 : type().equals(ApiResource.PODS) ? List.of("ownerReferences") : List.of();
     }
 
-    /// Returns whether a creation may set `status` although it is a subresource, as that of a node does.
+    /// Returns whether a creation may set `status` although it is a subresource. That is the case
+    /// for Nodes.
     default boolean keepsStatusAtCreation() {
         return false;
     }
@@ -95,7 +99,7 @@ public interface Resource {
         return false;
     }
 
-    /// Returns whether its only verbs are `get`, `list` and `watch`.
+    /// Returns whether the kind supports only the verbs `get`, `list` and `watch`.
     default boolean isReadOnly() {
         return false;
     }
@@ -104,39 +108,42 @@ public interface Resource {
         return Optional.empty();
     }
 
-    /// Returns the warning for each request to this version, if it is deprecated.
+    /// Returns the warning that each request to this version gets; empty if the version is not
+    /// deprecated.
     default Optional<String> deprecation() {
         return Optional.empty();
     }
 
-    /// Returns what is wrong with a name.
+    /// Returns the error messages for an object's name; an empty list if the name is valid.
     List<String> nameErrors(String name);
 
-    /// Changes the object.
+    /// Sets the default values of absent fields, in place.
     default void setDefaults(ObjectNode object) {}
 
-    /// Sets the fields that the server decides, such as the first phase of a pod. Changes the object.
+    /// Sets the fields that the server controls, such as the initial phase of a pod, in place.
     default void prepare(ObjectWrite write, ObjectNode object) {}
 
-    /// Chooses what the object needs and does not name, such as a node port. It runs after [#prepare], and changes the
-    /// object.
+    /// Allocates the unique values that the object needs but does not specify, such as a node port.
+    /// It runs after [#prepare], and modifies the object in place.
     ///
-    /// @param isTaken returns whether another object has the [Claim] of this name
+    /// @param isTaken returns whether another object holds the [Claim] with the given name
     default void allocate(ObjectWrite write, ObjectNode object, Predicate<String> isTaken, RandomGenerator random) {}
 
-    /// Returns what the object holds. It is taken and released in the command that stores the object.
+    /// Returns the unique values that the object holds. They are acquired and released atomically
+    /// with the write of the object.
     default List<Claim> claims(ObjectNode object) {
         return List.of();
     }
 
-    /// Returns all that is wrong outside of `metadata`, and passes warnings to the write.
+    /// Returns all validation errors outside of `metadata`, and passes warnings to `write`.
     default List<FieldError> validate(ObjectWrite write, ObjectNode object) {
         return List.of();
     }
 
-    /// Returns how long an object stays after its deletion, so that its processes can stop.
+    /// Returns the grace period of a deletion: the seconds for which the object is kept, so that
+    /// its processes can stop.
     ///
-    /// @param requestedSeconds from the options of the deletion
+    /// @param requestedSeconds the grace period in the `DeleteOptions`; null if they have none
     default long graceSeconds(ObjectNode object, @Nullable Long requestedSeconds) {
         return 0;
     }
@@ -147,18 +154,19 @@ public interface Resource {
         return Map.of();
     }
 
-    /// Returns the columns, of which the first is the name.
+    /// Returns the columns of `kubectl get`. The first column is the name.
     List<Column> columns();
 
-    /// Returns a cell for each column.
+    /// Returns an object's row for `kubectl get`, with one cell for each of [#columns].
     ArrayNode cells(ObjectNode object, long nowMillis);
 
-    /// Returns whether stored objects can be sent as they are if they have this version.
+    /// Returns whether an object that is stored in this version can be sent to clients without
+    /// [#convert].
     default boolean isServedAsStored() {
         return true;
     }
 
-    /// Returns objects of this kind, in any of its versions, in another one.
+    /// Converts objects of this kind from any of its versions to the target version.
     default CompletionStage<List<ObjectNode>> convert(List<ObjectNode> objects, ApiResource target) {
         return CompletableFuture.completedFuture(objects);
     }

@@ -1,4 +1,5 @@
-/// The rules that each served kind supplies, and the checks that apply to all writes.
+/// The extension points of the write path: `Resource` supplies the rules of one kind, and
+/// `Admission` checks the writes of all kinds.
 @NullMarked
 package io.althing.feature.kubernetes.resource;
 

@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The filters and scores that need only the pod and one node.
+/// The scheduler's filters and scores that depend only on the pod and one node: resources, taints,
+/// node affinity and host ports.
 final class NodeFit {
     private static final JsonNode CORDON =
             ObjectJson.object().put("key", "node.kubernetes.io/unschedulable").put("effect", "NoSchedule");
@@ -23,7 +24,9 @@ final class NodeFit {
     private final List<NodeTerm> required;
     private final List<NodeTerm> preferred;
 
-    /// @param fields its only key is `metadata.name`
+    /// A parsed term of node affinity.
+    ///
+    /// @param fields the `matchFields`, whose only supported key is `metadata.name`
     private record NodeTerm(LabelSelector labels, LabelSelector fields, long weight) {
         static NodeTerm of(JsonNode term, long weight) {
             return new NodeTerm(
@@ -47,7 +50,8 @@ final class NodeFit {
                 .toList();
     }
 
-    /// Returns the reasons of the first filter that refuses the node; none if the pod fits.
+    /// Returns the reasons from the first filter that rejects the node; an empty list if the pod
+    /// fits.
     List<String> refusals(NodeLoad load) {
         steps.charge(1 + pod.requests().size());
         if (load.node.at("/spec/unschedulable").asBoolean() && !tolerates(CORDON)) {
@@ -100,7 +104,8 @@ final class NodeFit {
                 .sum();
     }
 
-    /// Returns up to 100 for free CPU and memory, and up to 100 for equal shares of both in use.
+    /// Scores a node from 0 to 200. Up to 100 points are for free CPU and memory, and up to 100 for
+    /// using both in equal shares.
     double resourceScore(NodeLoad load) {
         double cpu = share(load, "cpu");
         double memory = share(load, "memory");

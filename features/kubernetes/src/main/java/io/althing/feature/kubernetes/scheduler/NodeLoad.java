@@ -12,7 +12,8 @@ final class NodeLoad {
     final String name;
     final Map<ObjectKey, PodDemand> pods = new TreeMap<>();
 
-    /// A missing node while only pods name it.
+    /// The Node object. It is a missing node if pods are bound to this name but no such Node
+    /// exists.
     JsonNode node = MissingNode.getInstance();
 
     private final Map<String, Long> requested = new TreeMap<>();
@@ -52,7 +53,7 @@ final class NodeLoad {
         return allocatable.getOrDefault(resource, 0L);
     }
 
-    /// Returns the value of a label, or null.
+    /// Returns the value of a label of the node, or null if the node lacks the label.
     @Nullable
     String label(String key) {
         return node.path("metadata").path("labels").path(key).textValue();

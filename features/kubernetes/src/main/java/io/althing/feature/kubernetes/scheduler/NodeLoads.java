@@ -12,15 +12,18 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Where all pods are, as the scheduler knows it.
+/// The scheduler's view of all nodes, and of the pods that are placed on each.
 final class NodeLoads {
     private final Map<String, NodeLoad> byName = new TreeMap<>();
     private final Map<ObjectKey, NodeLoad> byPod = new TreeMap<>();
 
-    /// The pods whose own terms concern other pods. Few have any, so most decisions read no other pod.
+    /// The placed pods that have pod affinity or anti-affinity terms. Few pods have any, so most
+    /// decisions need not look at other pods.
     private final Set<ObjectKey> withTerms = new TreeSet<>();
 
-    /// @param node null for one that is gone
+    /// Adds, updates or removes a node.
+    ///
+    /// @param node the Node object; null if it was deleted
     void setNode(String name, @Nullable JsonNode node) {
         NodeLoad load = byName.computeIfAbsent(name, NodeLoad::new);
         load.setNode(node == null ? MissingNode.getInstance() : node);
@@ -39,7 +42,7 @@ final class NodeLoads {
         }
     }
 
-    /// Returns whether the pod had a node.
+    /// Removes a pod from its node. Returns whether the pod was placed on a node.
     boolean remove(ObjectKey key) {
         NodeLoad load = byPod.remove(key);
         if (load != null) {
@@ -50,7 +53,7 @@ final class NodeLoads {
         return load != null;
     }
 
-    /// Returns the nodes that exist, by name.
+    /// Returns the nodes that exist, ordered by name.
     List<NodeLoad> nodes() {
         return byName.values().stream().filter(each -> each.node.isObject()).toList();
     }

@@ -11,15 +11,17 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/// The node for a pod, or why there is none.
+/// The scheduler's decision for a pod: a node, or the reason why none fits.
 ///
-/// @param node empty if the pod fits nowhere
-/// @param reason such as `0/3 nodes are available: 3 Insufficient cpu.`; empty if it fits
+/// @param node the name of the chosen node; empty if no node fits
+/// @param reason a message such as `0/3 nodes are available: 3 Insufficient cpu.`; empty if a node
+///     fits
 record Placement(String node, String reason) {
     private static final int REASON_LENGTH_MAX = 1000;
 
-    /// Filters the nodes and scores the rest, with the weights of Kubernetes' default profile. Of equal nodes, the one
-    /// with the fewest pods wins, and then the first by name.
+    /// Chooses a node: filters the nodes, and scores the remaining ones with the weights of
+    /// Kubernetes' default profile. Ties go to the node with the fewest pods, and then to the first
+    /// by name.
     static Placement choose(PodDemand pod, NodeLoads loads, Function<String, JsonNode> namespaces, Steps steps) {
         List<NodeLoad> nodes = loads.nodes();
         if (nodes.isEmpty()) {
@@ -72,7 +74,8 @@ record Placement(String node, String reason) {
         return new Placement(feasible.get(best).name, "");
     }
 
-    /// Gives the worst node 0, and the best one 100 times the weight.
+    /// Adds a normalized measure to the scores: the worst node gets 0 points, and the best node
+    /// gets 100 times the weight.
     private static void addScores(double[] scores, List<NodeLoad> nodes, int weight, ToLongFunction<NodeLoad> measure) {
         long[] values = nodes.stream().mapToLong(measure).toArray();
         long min = Arrays.stream(values).min().orElseThrow();

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// Where the affinity and anti-affinity between a pod and the placed pods allow and prefer it.
+/// Filters and scores nodes for one pod by pod affinity and anti-affinity. It applies the terms of
+/// this pod, and the terms of the pods that are already placed.
 final class PodAffinities {
     private final PodDemand pod;
     private final Steps steps;
@@ -18,7 +19,7 @@ final class PodAffinities {
     private final Places claimed = new Places();
     private final Places weights = new Places();
 
-    /// A number for each value of each topology key.
+    /// Sums the weights of terms for each topology domain, which is one value of one topology key.
     private final class Places {
         private final Map<String, Map<String, Long>> byKey = new TreeMap<>();
 
@@ -69,7 +70,7 @@ final class PodAffinities {
     }
 
     List<String> refusals(NodeLoad load) {
-        // The first pod of a group that asks for its own kind must start somewhere.
+        // A pod whose affinity selects its own group may start anywhere if it is the first pod of that group.
         boolean isFirst = near.byKey.isEmpty() && meetsAllTerms(pod);
         if (!pod.affinity().stream()
                 .allMatch(each ->

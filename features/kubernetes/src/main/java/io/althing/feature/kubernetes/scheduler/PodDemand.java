@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// What a pod asks of a node, read once.
+/// The scheduling requirements of a pod, parsed once.
 ///
-/// @param requests thousandths for `cpu`, whole units for other resources
-/// @param affinity the required terms
-/// @param antiAffinity the required terms
-/// @param preferred the weight of a term of anti-affinity is negative
+/// @param requests the requested amounts: thousandths for `cpu`, and whole units for other
+///     resources
+/// @param affinity the required terms of pod affinity
+/// @param antiAffinity the required terms of pod anti-affinity
+/// @param preferred the preferred terms of both kinds; those of anti-affinity have negative weights
 record PodDemand(
         ObjectNode pod,
         Map<String, Long> requests,
@@ -23,10 +24,13 @@ record PodDemand(
         List<PodTerm> affinity,
         List<PodTerm> antiAffinity,
         List<PodTerm> preferred) {
-    /// Larger than any node, and small enough that the sum of a node's pods does not overflow.
+    /// The cap for one request. It is larger than any node, and small enough that the sum over a
+    /// node's pods cannot overflow.
     private static final long REQUEST_MAX = 1L << 48;
 
-    /// @param address empty for all addresses
+    /// A port that the pod needs on its node.
+    ///
+    /// @param address the IP address; empty for all addresses
     record HostPort(String protocol, String address, long port) {
         boolean collidesWith(HostPort other) {
             return port == other.port
@@ -53,7 +57,8 @@ record PodDemand(
         return pod.path("spec");
     }
 
-    /// Returns whether one of its terms can select pods of a namespace. Other terms must not use up their steps.
+    /// Returns whether any of this pod's terms can select pods in a namespace. If none can, the
+    /// terms are skipped, so that they do not use up the step budget of pods in that namespace.
     boolean concerns(String namespace) {
         return Stream.of(affinity, antiAffinity, preferred)
                 .flatMap(List::stream)
@@ -65,7 +70,8 @@ record PodDemand(
         return resource.equals("cpu") ? Quantity.millis(quantity) : Quantity.units(quantity);
     }
 
-    /// Returns the most that the pod needs at any time: an init container runs beside the sidecars before it only.
+    /// Returns the peak requests of a pod. An init container runs together only with the sidecars
+    /// that were started before it.
     private static Map<String, Long> requests(JsonNode spec) {
         Map<String, Long> running = new TreeMap<>();
         Map<String, Long> peak = new TreeMap<>();

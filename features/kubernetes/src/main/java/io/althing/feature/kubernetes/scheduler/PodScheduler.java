@@ -19,10 +19,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// Binds pods to the nodes that [SchedulingQueue] chooses, and says why a pod fits nowhere.
+/// Binds pods to the nodes that [SchedulingQueue] chooses, and reports the reason if a pod fits on
+/// no node.
 ///
-/// Decisions are made under one key, so that they follow the order of priority. Each pod's write is made under the
-/// pod's key, so that a slow or failing write delays no other pod.
+/// All decisions run under one work key, so that they follow the order of priority. The write for
+/// each pod runs under the pod's own key, so that a slow or failing write delays no other pod.
 public final class PodScheduler implements ObjectReconciler {
     public static final ReconcilerSpec SPEC = new ReconcilerSpec(
             "scheduler", List.of(ApiResource.PODS, ApiResource.NODES, ApiResource.NAMESPACES), PodScheduler::new);
@@ -30,7 +31,8 @@ public final class PodScheduler implements ObjectReconciler {
     private static final ObjectKey DECISIONS = new ObjectKey("", "decisions", "", "");
     private static final int DECISIONS_PER_TURN = 4;
 
-    /// Many pods that fit nowhere are not examined at each change of a busy cluster.
+    /// The minimum time between two retries of the unschedulable pods, so that they are not
+    /// examined at every change of a busy cluster.
     private static final long RETRY_INTERVAL_MILLIS = 500;
 
     private static final long REFUSAL_DELAY_MILLIS = 5_000;
@@ -74,7 +76,7 @@ public final class PodScheduler implements ObjectReconciler {
         ObjectNode pod = context.cache().get(key);
         Placement placement = queue.placement(key);
         if (pod == null || placement == null) {
-            // After a refused binding, the pod enters the queue again.
+            // After a rejected binding, the pod enters the queue again.
             changed(key, pod, pod);
             return completedFuture(null);
         }

@@ -14,12 +14,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Selects pods, for a term of affinity or a constraint of spreading.
+/// A parsed term of pod affinity, or a topology spread constraint. It selects a group of pods.
 ///
-/// @param selector null selects no pod
-/// @param namespaceSelector adds to the namespaces; null adds none
-/// @param topologyKey the label of nodes whose value says which nodes are one place
-/// @param steps the most work of one match
+/// @param selector the label selector for pods; null selects no pod
+/// @param namespaceSelector selects namespaces in addition to `namespaces`; null selects none
+/// @param topologyKey the node label that defines the domains: nodes with the same value count as
+///     one location
+/// @param steps the maximum cost of matching one pod
 record PodTerm(
         @Nullable LabelSelector selector,
         Set<String> namespaces,
@@ -80,7 +81,9 @@ record PodTerm(
                                 .sum();
     }
 
-    /// @param namespaceByName returns a missing node for an unknown name
+    /// Returns whether this term selects a pod.
+    ///
+    /// @param namespaceByName returns the Namespace object, or a missing node for an unknown name
     boolean selects(JsonNode pod, Function<String, JsonNode> namespaceByName) {
         String namespace = Metadata.namespace(pod);
         return selector != null

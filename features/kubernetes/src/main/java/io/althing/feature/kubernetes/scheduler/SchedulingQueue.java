@@ -19,8 +19,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides for one pod after the other, by priority and then by age. A pod counts on its node from the decision on,
-/// so that decisions need not wait for bindings.
+/// Chooses nodes for the pending pods one at a time, ordered by priority and then by age. A pod
+/// counts against its node as soon as it is chosen, so the next decision need not wait for the
+/// binding.
 final class SchedulingQueue {
     @Limit(of = "steps of the scheduler for one pod", beyond = "the pod stays pending")
     private static final long STEPS_MAX = 2_000_000;
@@ -32,7 +33,7 @@ final class SchedulingQueue {
             .thenComparingLong(each -> each.creationMillis)
             .thenComparing(each -> each.key));
 
-    /// The pods that fit nowhere. They wait for a change that can help them.
+    /// The pods that fit on no node. They are retried after a change that may let them fit.
     private final Set<ObjectKey> unfit = new TreeSet<>();
 
     private boolean canRetryHelp;
@@ -55,7 +56,8 @@ final class SchedulingQueue {
         }
     }
 
-    /// @param namespaces returns a missing node for an unknown name
+    /// @param namespaces returns the Namespace object for a name, or a missing node for an unknown
+    ///     name
     SchedulingQueue(Function<String, JsonNode> namespaces) {
         this.namespaces = namespaces;
     }
@@ -88,7 +90,8 @@ final class SchedulingQueue {
         }
     }
 
-    /// A binding under way stays counted through any change of its pod: it may still succeed.
+    /// Returns whether the earlier decision for a pod still stands. A chosen node is kept through
+    /// any change of the pod, because its binding may still succeed.
     private boolean isDecided(ObjectKey key, ObjectNode pod) {
         Entry entry = unbound.get(key);
         return entry != null
@@ -109,7 +112,7 @@ final class SchedulingQueue {
                 || Stream.of(pointers).anyMatch(each -> !old.at(each).equals(current.at(each)));
     }
 
-    /// Takes a pod out of the queue and off its node.
+    /// Removes a pod from the queue, and frees its resources on its node.
     void forget(ObjectKey key) {
         leaveQueue(key);
         if (loads.remove(key)) {
@@ -145,7 +148,7 @@ final class SchedulingQueue {
         return !waiting.isEmpty();
     }
 
-    /// Decides for the first waiting pod, and returns its key.
+    /// Makes the decision for the first waiting pod, and returns the pod's key.
     ObjectKey decideNext() {
         Entry entry = waiting.removeFirst();
         PodDemand demand = PodDemand.of(entry.pod);
@@ -169,7 +172,7 @@ final class SchedulingQueue {
         return entry.key;
     }
 
-    /// Returns the last decision for a pod without a node, or null.
+    /// Returns the latest decision for a pod that is not bound yet, or null if there is none.
     @Nullable
     Placement placement(ObjectKey key) {
         Entry entry = unbound.get(key);

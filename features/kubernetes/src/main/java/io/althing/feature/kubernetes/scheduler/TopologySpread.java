@@ -17,8 +17,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// How evenly a pod's group would lie over the values of some labels of nodes. Without constraints, the pods of one
-/// controller prefer different nodes and zones.
+/// Filters and scores nodes for one pod by its topology spread constraints. If the pod has no
+/// constraints, the pods of one controller prefer different nodes and zones.
 final class TopologySpread {
     private static final String REFUSAL = "node(s) didn't match pod topology spread constraints";
     private static final List<String> SPREAD_OWNERS = List.of("ReplicaSet", "StatefulSet", "ReplicationController");
@@ -27,9 +27,11 @@ final class TopologySpread {
     private final List<Spread> hard = new ArrayList<>();
     private final List<Spread> soft = new ArrayList<>();
 
-    /// @param domainOf null for a node without the label
-    /// @param counts of the group's pods, for each domain that could take the pod
-    /// @param countMax the most pods in a domain that takes one more
+    /// The current distribution of pods for one constraint.
+    ///
+    /// @param domainOf returns the topology domain of a node, or null if the node lacks the label
+    /// @param counts the number of matching pods in each eligible domain
+    /// @param countMax the largest count at which a domain may still take the pod
     private record Spread(Function<NodeLoad, @Nullable String> domainOf, Map<String, Long> counts, long countMax) {}
 
     TopologySpread(PodDemand pod, List<NodeLoad> nodes, NodeFit fit, Steps steps) {
@@ -114,7 +116,8 @@ final class TopologySpread {
         return List.of();
     }
 
-    /// Returns how many pods of the group share a domain with the node. A node without the label counts as the fullest.
+    /// Returns the number of matching pods in the node's domains, summed over the soft constraints.
+    /// A node that lacks the label ranks worse than the fullest domain.
     long crowding(NodeLoad load) {
         long sum = 0;
         for (Spread spread : soft) {

@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The one form in which Kubernetes writes a quantity, a time or bytes. Each method returns null if
-/// the text is no such value.
+/// Converts quantities, times and bytes to the canonical form that Kubernetes writes. The methods
+/// that parse a text return null if it is invalid.
 final class CanonicalValues {
     private static final BigInteger KIBI = BigInteger.valueOf(1024);
     private static final BigDecimal BINARY_MAX = BigDecimal.valueOf(Long.MAX_VALUE);
@@ -33,12 +33,13 @@ final class CanonicalValues {
 
     private CanonicalValues() {}
 
-    /// Keeps the family of the suffix, and takes the largest one with which the number is whole.
+    /// Returns the canonical form of a quantity. It keeps the kind of suffix (binary, decimal or
+    /// exponent), and uses the largest suffix that leaves a whole number.
     static @Nullable JsonNode quantity(String text) {
         return quantity(text, 9);
     }
 
-    /// Rounds a canonical quantity up, as in all lists of resources.
+    /// Rounds a quantity up to thousandths, as Kubernetes does in all resource lists.
     static JsonNode inThousandths(JsonNode quantity) {
         return Objects.requireNonNullElse(quantity(quantity.asText(), 3), quantity);
     }
@@ -62,7 +63,7 @@ final class CanonicalValues {
         return TextNode.valueOf(value.scaleByPowerOfTen(-exponent).toBigInteger() + (exponent == 0 ? "" : suffix));
     }
 
-    /// Returns a null node for Go's zero time.
+    /// Returns the canonical form of a timestamp in UTC. Go's zero time becomes a JSON null node.
     static @Nullable JsonNode time(String text, boolean hasMicros) {
         try {
             Instant time = OffsetDateTime.parse(text).toInstant();

@@ -12,14 +12,14 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The types that Kubernetes publishes. A file has the types of one package, one in each line; it is
-/// read when one of them is first needed, and a line is parsed when its type is. `META-INF/NOTICE`
-/// names the source.
+/// Loads the schemas that Kubernetes publishes for its built-in types. Each resource file contains
+/// the types of one package, one per line. A file is read, and a line is parsed, only when it is
+/// first needed. `META-INF/NOTICE` names the source.
 public final class PublishedDefinitions {
-    /// The beginning of the names of the types that all groups share.
+    /// The name prefix of the types that all groups share, such as `ObjectMeta`.
     public static final String META = "io.k8s.apimachinery.pkg.apis.meta.v1.";
 
-    /// The type of the schema in a custom resource's definition.
+    /// The name of the type that holds the schema in a CustomResourceDefinition.
     public static final String CUSTOM_SCHEMA = nameOf("apiextensions.k8s.io/v1", "JSONSchemaProps");
 
     private static final Map<String, Map<String, String>> FILES = new ConcurrentHashMap<>();
@@ -27,7 +27,8 @@ public final class PublishedDefinitions {
 
     private PublishedDefinitions() {}
 
-    /// Returns the name that the definition of a kind has, if there is one.
+    /// Returns the name under which a kind's definition would be published. Use [#has] to check
+    /// that it exists.
     public static String nameOf(String apiVersion, String kind) {
         if (kind.equals("DeleteOptions") || kind.equals("Status")) {
             return META + kind;
@@ -42,7 +43,7 @@ public final class PublishedDefinitions {
         return "io.k8s." + module + "." + group + "." + version + "." + kind;
     }
 
-    /// @param name may come from a client
+    /// Returns whether a definition with this name exists. It is safe to pass a name from a client.
     public static boolean has(String name) {
         return line(name) != null;
     }
@@ -68,7 +69,8 @@ public final class PublishedDefinitions {
         return lines == null ? null : lines.get(name.substring(dot + 1));
     }
 
-    /// Returns null for an unknown package, so that names from clients do not fill the map.
+    /// Reads the lines of a package by type name. Returns null for an unknown package, which is
+    /// then not cached, so that names from clients cannot fill the map.
     private static @Nullable Map<String, String> read(String packageName) {
         try (InputStream file = PublishedDefinitions.class.getResourceAsStream(packageName + ".tsv")) {
             if (file == null) {

@@ -96,12 +96,13 @@ final class SchemaDecoder {
         return decoded;
     }
 
-    /// OpenAPI gives no type to the unions in a definition's schema, such as a schema or a boolean.
+    /// Decodes a value that has no type in OpenAPI. Examples are the unions within a
+    /// CustomResourceDefinition, such as "a schema or a boolean".
     private JsonNode untyped(JsonNode value, TypeSchema schema) {
         if (value.isObject() && schema.name().startsWith(PublishedDefinitions.CUSTOM_SCHEMA)) {
             return structure(value, TypeSchema.named(PublishedDefinitions.CUSTOM_SCHEMA));
         }
-        // Managed fields are as deep as the object, below the levels that hold them.
+        // Count the depth of managed fields from 0, because they mirror the whole object.
         return budget.copy(value, schema.name().endsWith(".FieldsV1") ? 0 : path.depth());
     }
 
@@ -111,7 +112,8 @@ final class SchemaDecoder {
         return fits ? LongNode.valueOf(value.asLong()) : null;
     }
 
-    /// The text does not show the value, which may be a secret.
+    /// Returns the error for a value of the wrong type. The message leaves out the value, which may
+    /// be a secret.
     private ApiStatusException wrongType(JsonNode value, TypeSchema schema) {
         String expected = switch (schema.type()) {
             case OBJECT, ANY -> "an object";
@@ -166,7 +168,8 @@ final class SchemaDecoder {
         return decoded;
     }
 
-    /// A null with a default stays until the default replaces it.
+    /// Returns whether a null value of a custom field is kept. A null in a field with a default is
+    /// kept until the default replaces it.
     private static boolean keepsNull(TypeSchema field) {
         return field.equals(TypeSchema.ANY) || field.keyword("nullable").asBoolean() || field.defaultValue() != null;
     }
@@ -191,7 +194,7 @@ final class SchemaDecoder {
         return decoded;
     }
 
-    /// Returns null if the field is left out.
+    /// Decodes one field of a built-in structure. Returns null if the field must be omitted.
     private @Nullable JsonNode field(String name, JsonNode given, TypeSchema field) {
         FieldTag tag = field.tag();
         if (tag.isPointer()) {
@@ -203,7 +206,7 @@ final class SchemaDecoder {
         }
         JsonNode value = part(name, given, field);
         if (!field.name().isEmpty()) {
-            // In Go, all named types are structures, and a structure is never empty.
+            // Named types are Go structs, and `omitempty` never omits a struct.
             return tag.omitsZero() && value.equals(zero(field)) ? null : value;
         }
         boolean isEmpty = value.isTextual() ? value.asText().isEmpty() : value.isEmpty() && value.asDouble() == 0;

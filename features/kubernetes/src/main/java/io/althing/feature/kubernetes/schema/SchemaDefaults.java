@@ -4,7 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/// Applies the `default`s of a schema, also those within a default.
+/// Applies the `default` values of a schema recursively, also inside a default value that was just
+/// inserted.
 final class SchemaDefaults {
     private SchemaDefaults() {}
 

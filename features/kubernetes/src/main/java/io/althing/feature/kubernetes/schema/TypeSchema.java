@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The schema of a value, in the structural form of OpenAPI with the extensions of Kubernetes. It
-/// is read when it is first used. Any thread.
+/// The schema of a value, as a structural OpenAPI schema with the extensions of Kubernetes. Its
+/// structure is loaded on first use. Thread-safe.
 public final class TypeSchema {
-    /// What a value is in JSON, with the texts that have a form of their own.
+    /// The type of a value: a JSON type, or a special type such as a quantity or a timestamp.
     public enum ValueType {
         OBJECT,
         ARRAY,
@@ -37,7 +37,8 @@ public final class TypeSchema {
     private final Supplier<TypeStructure> source;
     private volatile @Nullable TypeStructure structure;
 
-    /// @param use the schema where the type is used, which may add to the type's own
+    /// @param use the schema at the place where the type is used; it may add keywords, such as a
+    ///     default, to those of the type
     TypeSchema(JsonNode use, FieldTag tag, Supplier<TypeStructure> source) {
         this.use = use;
         this.tag = tag;
@@ -49,7 +50,9 @@ public final class TypeSchema {
         return named(PublishedDefinitions.nameOf(apiVersion, kind));
     }
 
-    /// @param name of a published definition, such as `io.k8s.api.core.v1.Container`
+    /// Returns the schema of a published type.
+    ///
+    /// @param name the full name of the type, such as `io.k8s.api.core.v1.Container`
     public static TypeSchema named(String name) {
         return new TypeSchema(MissingNode.getInstance(), FieldTag.NONE, () -> PublishedDefinitions.structure(name));
     }
@@ -77,24 +80,25 @@ public final class TypeSchema {
         return known;
     }
 
-    /// Returns a new object as a server stores it: without unknown fields, and with its keys in a
-    /// fixed order. Built-in types are checked, get their zero values, lose their empty optional
-    /// values, and have canonical quantities and times. Values of custom types are not checked.
+    /// Returns a normalized copy of an object, as the server stores it. Unknown fields are dropped,
+    /// and keys get a fixed order. For built-in types, it also checks the types of values, adds
+    /// zero values, drops empty optional values, and makes quantities and times canonical. The
+    /// values of custom types are not checked.
     ///
-    /// @param problems takes texts such as `unknown field "spec.x"`
-    /// @throws ApiStatusException 400 for a value of a wrong type, 413 for too many values
+    /// @param problems receives messages such as `unknown field "spec.x"`
+    /// @throws ApiStatusException 400 for a value of the wrong type, 413 for too many values
     public ObjectNode decode(ObjectNode object, Consumer<String> problems) {
         return new SchemaDecoder(object, problems).decode(this);
     }
 
-    /// Gives absent fields the defaults of the schema. Changes the value.
+    /// Sets absent fields to the defaults of the schema, in place.
     ///
     /// @throws ApiStatusException 413 if the defaults are too large
     public void setDefaults(JsonNode value) {
         SchemaDefaults.set(value, this, new ValueBudget("the object with its defaults"), 0);
     }
 
-    /// Returns the type in OpenAPI, after following a reference.
+    /// Returns the OpenAPI definition of the type, with a `$ref` resolved.
     public JsonNode definition() {
         return structure().definition();
     }
@@ -113,13 +117,15 @@ public final class TypeSchema {
         return tag;
     }
 
-    /// Returns a keyword such as `default` or `enum`, or a missing node.
+    /// Returns the value of a schema keyword such as `default` or `enum`, or a missing node if the
+    /// schema lacks it.
     public JsonNode keyword(String name) {
         JsonNode value = use.get(name);
         return value != null ? value : definition().path(name);
     }
 
-    /// Returns the default, if there is one, without loading the type of a field that is absent.
+    /// Returns the default value, or null if there is none. Unlike [#keyword], it does not load the
+    /// type.
     @Nullable
     JsonNode defaultValue() {
         return use.hasNonNull("default") ? use.get("default") : null;
@@ -130,7 +136,8 @@ public final class TypeSchema {
         return structure().fields();
     }
 
-    /// Returns the schema of a field or of a value of a map; null if an object cannot have it.
+    /// Returns the schema of a field or of a map value, or null if the schema does not allow the
+    /// field.
     public @Nullable TypeSchema field(String name) {
         TypeSchema declared = fields().get(name);
         return declared != null ? declared : structure().otherFields();

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A type with the schemas of its parts, which all uses of the type share.
+/// The loaded structure of a type: the schemas of its fields and items. All uses of the type share
+/// it.
 ///
-/// @param otherFields the schema of fields that are not declared; null if they are dropped
+/// @param otherFields the schema of undeclared fields; null if such fields are dropped
 record TypeStructure(
         String name,
         JsonNode definition,
@@ -67,6 +68,8 @@ record TypeStructure(
                         : PublishedDefinitions.structure(reference.substring(reference.lastIndexOf('/') + 1)));
     }
 
+    /// Builds the structure of a custom type from its schema.
+    ///
     /// @param isResource whether the value is a whole object, with a kind and metadata
     static TypeStructure custom(JsonNode definition, boolean isResource) {
         Map<String, TypeSchema> fields = new TreeMap<>();

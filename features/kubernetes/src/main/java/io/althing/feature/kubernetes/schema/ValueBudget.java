@@ -11,13 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Counts the values that one step of a request makes or moves. Aliases, copies and defaults let a
-/// short request stand for any amount, so the size of the request is no limit. One thread.
+/// Limits the number of JSON values that one step of a request creates or moves. Limiting the size
+/// of the request is not enough, because YAML aliases, copies and defaults can expand a short
+/// request without bound. Not thread-safe.
 public final class ValueBudget {
     @Limit(of = "values in a Kubernetes object, or that a patch handles; 16 characters count as one")
     public static final int VALUES_MAX = 500_000;
 
-    /// Less than the parser's limit, as managed fields and lists put the object at a lower level.
+    /// This is below the JSON parser's limit, because managed fields and lists nest an object some
+    /// levels deeper.
     @Limit(of = "nesting of a Kubernetes object")
     public static final int DEPTH_MAX = 150;
 
@@ -26,12 +28,14 @@ public final class ValueBudget {
     private final String subject;
     private long left = VALUES_MAX;
 
-    /// @param subject of the error, such as "the patch"
+    /// @param subject what the error message calls the input, such as "the patch"
     public ValueBudget(String subject) {
         this.subject = subject;
     }
 
-    /// @throws ApiStatusException 413 at the limit
+    /// Counts values against the budget.
+    ///
+    /// @throws ApiStatusException 413 if the budget is exceeded
     public void charge(long values) {
         left -= values;
         if (left < 0) {
@@ -42,16 +46,19 @@ public final class ValueBudget {
         }
     }
 
-    /// @throws ApiStatusException 400 at the limit
+    /// Checks a nesting depth.
+    ///
+    /// @throws ApiStatusException 400 if the depth exceeds [#DEPTH_MAX]
     public void checkDepth(int depth) {
         if (depth > DEPTH_MAX) {
             throw ApiStatusException.badRequest(subject + " is nested more than " + DEPTH_MAX + " levels deep");
         }
     }
 
-    /// Returns a copy with sorted keys, in which whole numbers are integers.
+    /// Returns a deep copy of a value, and charges the budget for it. In the copy, keys are sorted
+    /// and whole numbers are integers.
     ///
-    /// @param depth at which the copy will be
+    /// @param depth the nesting depth at which the copy will be placed
     public JsonNode copy(JsonNode value, int depth) {
         checkDepth(depth);
         charge(1);

@@ -3,12 +3,15 @@ package io.althing.feature.kubernetes.schema;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The place of a value while a tree is walked. Its text is only made for a message.
+/// Tracks the path to the current value during a walk of a tree. The path is formatted only when a
+/// message needs it.
 public final class ValuePath {
     private static final int NAME_SHOWN_MAX = 256;
 
     private final List<Object> parts = new ArrayList<>();
 
+    /// Descends one level.
+    ///
     /// @param part the name of a field, or the index of an item
     public void enter(Object part) {
         parts.add(part);

@@ -1,4 +1,5 @@
-/// The schemas of kinds, in the structural form of OpenAPI.
+/// Loads the OpenAPI schemas of built-in and custom kinds, and decodes, prunes and defaults objects
+/// with them.
 @NullMarked
 package io.althing.feature.kubernetes.schema;
 

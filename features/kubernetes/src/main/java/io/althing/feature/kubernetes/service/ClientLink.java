@@ -15,8 +15,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// The link of a client's requests. Each waits for its turn in a queue, and continues on virtual threads, where it
-/// cannot be refused after its write.
+/// The [StoreLink] for a client's requests. Each request first waits in a bounded queue. After that
+/// it continues on virtual threads, so that overload cannot reject it once it has written.
 record ClientLink(ProtocolContext context, ReadQueue queue, Caller caller) implements StoreLink {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// The link of a controller's requests, which run on its scheduler.
+/// The [StoreLink] for a controller's requests, which run on the controller's scheduler.
 record ControllerLink(ControllerContext context) implements StoreLink {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.

@@ -13,20 +13,22 @@ import io.althing.feature.kubernetes.state.StoredKey;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Creates the namespaces and roles that every cluster has, at the first request. So a cluster that does not use the
-/// API stores nothing for it.
+/// Creates the default namespaces and roles when the first request arrives. So a cluster that does
+/// not use the Kubernetes API stores nothing for it.
 final class FirstObjects {
     private static final String LAST = "default";
     private static final List<String> NAMESPACES = List.of("kube-system", "kube-public", "kube-node-lease");
 
     private FirstObjects() {}
 
-    /// The namespace `default` is created last and cannot be deleted.
+    /// Returns whether the first objects exist. It checks for the namespace `default`, which is
+    /// created last and cannot be deleted.
     static boolean exist(MemberObjects objects) {
         return objects.read(keys -> ObjectTables.OBJECTS.contains(keys, new StoredKey("", "namespaces", "", LAST)));
     }
 
-    /// Several members may do this at the same time.
+    /// Creates the first objects, unless they exist. It is safe for several members to do this at
+    /// the same time.
     static CompletableFuture<?> create(ObjectWriter writer) {
         ObjectReader reader = writer.reader();
         return reader.link()

@@ -41,7 +41,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The API at one member. It loads no schema and writes nothing before its first request. Any thread.
+/// Implements [ObjectApis] at one member. It loads no schema and writes nothing until the first
+/// request. Thread-safe.
 public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSource {
     @Limit(
             of = "requests to the Kubernetes API that wait for a thread at one member",
@@ -55,6 +56,7 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
     final WriteCounts writes;
     private final Function<Caller, StoreLink> clientLinks;
 
+    /// The latest attempt to create the first objects for clients; null before the first attempt.
     @GuardedBy("this")
     private @Nullable CompletableFuture<?> firstObjects;
 
@@ -69,9 +71,9 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
         this.clientLinks = clientLinks;
     }
 
-    /// Returns the service of a real member.
+    /// Creates the service for a real member, as opposed to a simulated one.
     public static ObjectService of(ProtocolContext context, Function<LocalObjects, ObjectRules> rules) {
-        // The feature that has the master keys may start later.
+        // Create the codec lazily, because the feature that provides the master keys may start later.
         var codec = new AtomicReference<@Nullable ObjectCodec>();
         Supplier<ObjectCodec> codecs = () -> Objects.requireNonNull(codec.updateAndGet(known -> known != null
                 ? known
@@ -98,7 +100,8 @@ public final class ObjectService implements ObjectApis, ObjectFaults, MetricsSou
                 new UserInfo(ControllerContext.MEMBER, "system:kube-controller-manager", MASTERS));
     }
 
-    /// Clients share one attempt. A controller has its own, as its futures end with its term.
+    /// Creates the default namespaces and roles. Concurrent clients share one attempt. A controller
+    /// makes its own attempt, because its futures are abandoned when its term ends.
     synchronized CompletableFuture<?> createFirstObjects(StoreLink sender) {
         if (!sender.isClient()) {
             return FirstObjects.create(writerOfServer(sender));

@@ -26,7 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The API for one sender. Each request moves to the sender's link first, and its failure gets Kubernetes' form.
+/// Implements [ObjectApi] for one user. It starts each request through the user's [StoreLink], and
+/// converts failures to Kubernetes errors.
 final class ObjectSession implements ObjectApi {
     private static final int HISTORY_SHOWN = 100;
     private static final int DELETIONS_AT_ONCE = 32;
@@ -119,7 +120,7 @@ final class ObjectSession implements ObjectApi {
         };
     }
 
-    /// Returns a `Status` with the revision of a write.
+    /// Returns a successful `Status` that carries the revision of a write.
     private static Written success(ObjectNode written) {
         ObjectNode status = ObjectJson.object().put("kind", "Status").put("apiVersion", "v1");
         Metadata.of(status).put("resourceVersion", Long.toString(Metadata.revision(written)));

@@ -1,4 +1,4 @@
-/// The implementation of the API's verbs, for clients and for controllers.
+/// Implements the operations of the Kubernetes API, for clients and for controllers.
 @NullMarked
 package io.althing.feature.kubernetes.service;
 

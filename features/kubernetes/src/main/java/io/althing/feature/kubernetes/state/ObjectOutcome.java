@@ -6,9 +6,9 @@ import io.althing.store.command.ModuleResponse;
 public sealed interface ObjectOutcome extends ModuleResponse {
     record Applied(long revision) implements ObjectOutcome {}
 
-    /// Why nothing has changed.
+    /// The reasons why an operation was rejected. The state is then unchanged.
     enum Refused implements ObjectOutcome {
-        /// The object, its namespace, the rules or a claim are not as the sender has read them.
+        /// The object, its namespace, the rules or a claim have changed since the sender read them.
         OUTDATED,
         /// The sender is a controller of an earlier term.
         FENCED;

@@ -4,18 +4,18 @@ import io.althing.platform.state.Slice;
 import io.althing.platform.state.Table;
 import org.jspecify.annotations.Nullable;
 
-/// The objects of one resource that a list or a watch examines.
+/// The range of objects of one resource that a list or a watch examines.
 ///
-/// @param namespace null for all
-/// @param name null for all; it counts only with a namespace
+/// @param namespace the namespace; null for all namespaces
+/// @param name the name; null for all names. It is used only together with a namespace
 public record ObjectScope(
         String group,
         String plural,
         @Nullable String namespace,
         @Nullable String name) {
-    /// Returns the rows of these objects in a table.
+    /// Returns the rows of this range in a table.
     ///
-    /// @param after leaves out the rows up to and with this key
+    /// @param after if not null, only rows after this key are returned
     public <V> Slice<StoredKey, V> in(Table<StoredKey, V> table, @Nullable StoredKey after) {
         Slice<StoredKey, V> all = namespace == null
                 ? table.where(group, plural)

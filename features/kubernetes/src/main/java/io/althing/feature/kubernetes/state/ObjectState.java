@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the objects of the Kubernetes API. A write is applied only if the state is still the one for which a
-/// member has computed it.
+/// The state machine that stores the objects of the Kubernetes API. It applies a write only if the
+/// state from which the write was computed is still current.
 public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     public static final int NUMBER = 9;
     public static final ObjectState MACHINE = new ObjectState();
@@ -117,7 +117,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     private static void remove(Row<StoredKey, StoredObject> old, String user, Workspace keys) {
         OBJECTS.delete(keys, old.key());
         mark(old.key(), !old.value().content().claims().isEmpty(), keys);
-        // No user pays for these rows: a deletion must free all that the object has cost.
+        // Charge these rows to no user, so that a deletion frees all of the quota that the object used.
         keys.runOnAccount(0, () -> {
             DELETIONS.put(
                     keys,
@@ -138,7 +138,8 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         }
     }
 
-    /// Roles and bindings are objects, so a request is authorised before its operation is computed.
+    /// Requires no permissions for the writes of clients. They are authorized with RBAC before
+    /// their operation is computed.
     @Override
     protected List<RangePermission> permissionsOf(ObjectOperation operation, KeyspaceView keys) {
         return operation instanceof Expire ? ONLY_CONTROLLERS : List.of();
@@ -149,7 +150,8 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         return operation instanceof Put put && !put.content().isDeleting();
     }
 
-    /// Leases carry the heartbeats of nodes and the elections of operators.
+    /// Gives writes of Leases the class for liveness, because Leases carry the heartbeats of nodes
+    /// and the leader elections of operators.
     @Override
     protected WorkClass workClassOf(ObjectOperation operation) {
         return operation instanceof Put put && put.key().group().equals("coordination.k8s.io")

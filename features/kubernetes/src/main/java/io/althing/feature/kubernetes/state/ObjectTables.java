@@ -24,7 +24,7 @@ public final class ObjectTables {
 
     static final Table<DeletionOrder, Empty> DELETION_ORDER = Table.ofKeys(5, "deletion_order", DeletionOrder.class);
 
-    /// The latest deletions of objects that were not created again.
+    /// The records of recent deletions, for objects that have not been created again.
     static final Table<StoredKey, ObjectDeletion> DELETIONS = Table.of(
                     4, "deletions", StoredKey.class, ObjectDeletion.class)
             .indexedBy(DELETION_ORDER, (key, deletion) -> List.of(new DeletionOrder(deletion.revision(), key)));

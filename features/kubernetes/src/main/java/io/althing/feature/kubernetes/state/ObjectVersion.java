@@ -12,7 +12,7 @@ public record ObjectVersion(StoredKey key, long revision, StoredObject object) {
         return of(ObjectTables.OBJECTS.row(keys, key));
     }
 
-    /// Returns the version that the pair of an event carries.
+    /// Returns the version that a key-value pair from a store event contains.
     public static ObjectVersion of(KeyValue pair) {
         return Objects.requireNonNull(of(ObjectTables.OBJECTS.rowOf(pair)));
     }

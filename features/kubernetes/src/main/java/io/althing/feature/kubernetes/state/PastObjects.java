@@ -12,16 +12,21 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Reads objects as they were at earlier revisions, from a published state. Its methods refuse with
-/// `OUT_OF_RANGE` what compaction has deleted.
+/// Reads objects as they were at earlier revisions, from a snapshot of the state. A read of a
+/// revision that has been compacted is refused with `OUT_OF_RANGE`.
 ///
-/// @param compactedRevision of the store
+/// @param compactedRevision the revision up to which the store has been compacted
 public record PastObjects(KeyspaceView keys, long compactedRevision) {
-    /// @param last the last key that was examined; null if no more follow
+    /// A batch of objects from a list.
+    ///
+    /// @param last the last key that was examined, after which the list continues; null at the end
+    ///     of the list
     public record Batch(
             List<ObjectVersion> objects, @Nullable StoredKey last) {}
 
-    /// @param deletion null unless the change has deleted this version
+    /// One change in the history of an object: the write of a version, or its deletion.
+    ///
+    /// @param deletion the deletion of `version`; null if this change wrote it
     public record Change(ObjectVersion version, @Nullable ObjectDeletion deletion) {
         public long revision() {
             return deletion == null ? version.revision() : deletion.revision();
@@ -33,10 +38,10 @@ public record PastObjects(KeyspaceView keys, long compactedRevision) {
         return Math.max(compactedRevision, ObjectMark.FORGOTTEN.revision(keys));
     }
 
-    /// Returns the next objects of a list.
+    /// Returns the next batch of a list at a revision.
     ///
-    /// @param revision not after that of the state
-    /// @param bytesMax no further object is read beyond this size
+    /// @param revision the revision to read; it must not be newer than the snapshot
+    /// @param bytesMax the batch ends once its objects have reached this size
     public Batch list(ObjectScope scope, @Nullable StoredKey after, long revision, int countMax, int bytesMax) {
         if (revision < oldestRevision()) {
             throw compacted();
@@ -103,7 +108,8 @@ public record PastObjects(KeyspaceView keys, long compactedRevision) {
         return change;
     }
 
-    /// A deletion before the compaction has no version left. At a revision that can be read, it is just an absence.
+    /// Returns the change for a deletion. Returns null if the deletion is compacted and not after
+    /// `revision`, because the object then simply does not exist.
     private @Nullable Change deleted(StoredKey key, @Nullable ObjectDeletion deletion, long revision) {
         if (deletion == null || deletion.revision() <= compactedRevision && deletion.revision() <= revision) {
             return null;
@@ -125,7 +131,9 @@ public record PastObjects(KeyspaceView keys, long compactedRevision) {
                 : new Change(version(version.key(), object.previousRevision(), version.revision()), null);
     }
 
-    /// Members delete compacted versions at different times, so whether one is still on the disk must not matter.
+    /// Returns a version that was replaced or deleted at `endRevision`. A compacted version is
+    /// refused even if it is still on disk, because members remove such versions at different times
+    /// and must give the same answer.
     private ObjectVersion version(StoredKey key, long revision, long endRevision) {
         ObjectVersion version =
                 endRevision <= compactedRevision ? null : ObjectVersion.of(OBJECTS.version(keys, key, revision));

@@ -2,12 +2,14 @@ package io.althing.feature.kubernetes.state;
 
 import org.jspecify.annotations.Nullable;
 
-/// One version of an object. Its `resourceVersion` is the revision of its row. Versions are linked backwards, so
-/// history and lists of an earlier revision need no scan of the store's changes.
+/// One stored version of an object. Its `resourceVersion` is the revision of its row. Each version
+/// links to the previous one, so history and lists at an earlier revision need not scan the changes
+/// of the store.
 ///
-/// @param previousRevision the revision of the version before; 0 if none is known
-/// @param previousDeletion how the version before ended, if this one has created the object again
-/// @param expiryMillis when the object is deleted; 0 for never
+/// @param previousRevision the revision of the previous version; 0 if none is known
+/// @param previousDeletion the deletion of the previous version, if this version has created the
+///     object again; otherwise null
+/// @param expiryMillis the time at which the object expires and is deleted; 0 for never
 public record StoredObject(
         ObjectContent content,
         String user,

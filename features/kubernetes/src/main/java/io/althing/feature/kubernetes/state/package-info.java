@@ -1,4 +1,5 @@
-/// The replicated state of the Kubernetes API. Objects are opaque here: all their rules run before the log.
+/// The replicated state machine of the Kubernetes API. It treats objects as opaque JSON, because
+/// validation and admission run before a write enters the Raft log.
 @NullMarked
 package io.althing.feature.kubernetes.state;
 

@@ -21,12 +21,14 @@ import java.util.concurrent.CompletableFuture;
 
 /// One call of an admission webhook for one write.
 ///
-/// @param requested the version of the write
-/// @param wanted the version that the webhook gets
+/// @param requested the resource in the API version of the request
+/// @param wanted the resource in the API version that the webhook receives
 record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resource wanted, IgnoredFailures ignored) {
     private static final int TIMEOUT_SECONDS = 10;
 
-    /// Returns the object with the webhook's patch, or unchanged.
+    /// Calls the webhook, and returns the object with the webhook's patch applied. The object is
+    /// returned unchanged if there is no patch or `mayPatch` is false. The future fails if the
+    /// webhook denies the write.
     CompletableFuture<ObjectNode> run(WebhookClient client, ObjectNode object, boolean mayPatch) {
         List<ObjectNode> both = write.old() == null ? List.of(object) : List.of(object, write.old());
         return converted(both, wanted).thenCompose(seen -> {
@@ -125,7 +127,7 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
         if (!failure.isEmpty() && !ignoresFailures()) {
             throw ApiStatusException.forbidden(write.type(), write.key().name(), failure);
         } else if (!failure.isEmpty()) {
-            // The text of the error can have values of the object.
+            // Do not log the text of the error, because it can contain values of the object.
             ignored.add(hook.path("name").asText(), "one of its matchConditions has resulted in an error");
         }
         return failure.isEmpty();
@@ -173,7 +175,8 @@ record AdmissionCall(JsonNode hook, ObjectWrite write, Resource requested, Resou
         resource.put("group", type.group()).put("version", type.version()).put("resource", type.plural());
     }
 
-    /// Returns false if the body of the write is a `Scale`, a `Binding` or an `Eviction`.
+    /// Returns whether the body of the write has the resource's own kind. It is false for a
+    /// `Scale`, a `Binding` or an `Eviction`.
     private boolean isOfKind() {
         return !List.of("scale", "binding", "eviction").contains(write.subresource());
     }

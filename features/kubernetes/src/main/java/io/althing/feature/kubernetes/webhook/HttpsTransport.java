@@ -69,7 +69,7 @@ public final class HttpsTransport implements WebhookTransport {
     private final TargetNetworks networks;
     private final Semaphore calls = new Semaphore(CALLS_MAX);
 
-    /// Connections without a call, the oldest first. Only for the event loop.
+    /// The idle connections, oldest first. Only the event loop may use this list.
     private final List<Link> idle = new ArrayList<>();
 
     public HttpsTransport(OutboundThreads threads, TargetNetworks networks) {
@@ -98,7 +98,7 @@ public final class HttpsTransport implements WebhookTransport {
                 connect(target, request, response);
             } else {
                 idle.remove(open);
-                // The webhook may have closed this connection just now.
+                // The webhook may just have closed this idle connection. In that case, retry on a new one.
                 open.send(request, response, () -> connect(target, request, response));
             }
         });
@@ -187,7 +187,7 @@ public final class HttpsTransport implements WebhookTransport {
         });
     }
 
-    /// One connection. Only for the event loop.
+    /// One connection to a webhook. Only the event loop may use it.
     private final class Link extends SimpleChannelInboundHandler<FullHttpResponse> {
         private final Target target;
         private @Nullable Channel channel;
@@ -229,7 +229,8 @@ public final class HttpsTransport implements WebhookTransport {
             if (isSuccess) {
                 response.complete(ByteBufUtil.getBytes(http.content()));
             } else {
-                // The body is left out: it could be that of a service which the caller cannot reach.
+                // Do not report the body: it could come from an internal service that the caller cannot otherwise
+                // reach.
                 response.completeExceptionally(new IOException(
                         http.decoderResult().isSuccess()
                                 ? "the server responded with the status code "

@@ -3,8 +3,8 @@ package io.althing.feature.kubernetes.webhook;
 import io.althing.node.metrics.LogThrottle;
 import io.althing.platform.metrics.PrometheusText;
 
-/// Counts and logs the failures of webhooks with `failurePolicy: Ignore`, of which no client
-/// learns. Any thread.
+/// Counts and logs the failures of webhooks with `failurePolicy: Ignore`, because clients never see
+/// them. Thread-safe.
 public final class IgnoredFailures {
     private static final System.Logger LOG = System.getLogger(IgnoredFailures.class.getName());
 

@@ -37,7 +37,7 @@ public record PolicyAdmission(LocalObjects objects, ViolationLog log) implements
     @Override
     public CompletionStage<?> validate(ObjectWrite write, ObjectNode object) {
         CompletableFuture<?> last = CompletableFuture.completedFuture(object);
-        // A policy must not prevent its own removal.
+        // Policies and bindings are not subject to policies, so that a policy cannot prevent its own removal.
         if (write.type().equals(POLICIES) || write.type().equals(BINDINGS)) {
             List<FieldError> errors =
                     write.type().equals(POLICIES) ? PolicyExpressions.errors(object) : bindingErrors(object);
@@ -108,7 +108,8 @@ public record PolicyAdmission(LocalObjects objects, ViolationLog log) implements
         }
     }
 
-    /// Returns the version in which a `MatchResources` selects the write. Without rules, it selects all kinds.
+    /// Returns the API version in which a `MatchResources` selects the write; empty if it does not
+    /// select the write. Without rules, it selects all kinds.
     private Optional<Resource> match(JsonNode match, ObjectWrite write, ObjectNode object, Resource requested) {
         if (versionFor(match, "excludeResourceRules", write, requested).isPresent()) {
             return Optional.empty();

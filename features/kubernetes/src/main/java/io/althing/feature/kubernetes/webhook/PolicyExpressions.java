@@ -22,7 +22,9 @@ final class PolicyExpressions {
             .map(name -> new CelProgram.Variable(name, MissingNode.getInstance(), false))
             .toList();
 
-    /// @param reason of the `Status`, such as `Invalid`
+    /// A validation that has failed.
+    ///
+    /// @param reason the `reason` for the `Status` of the response, such as `Invalid`
     record Failure(String message, String reason) {}
 
     private final Steps steps = new Steps("the policy");
@@ -30,7 +32,8 @@ final class PolicyExpressions {
     private final JsonNode request;
     private final JsonNode namespace;
 
-    /// A variable that has failed is absent, so that only the expressions that use it fail.
+    /// The values of the policy's variables. A variable whose evaluation failed is left out, so
+    /// that only the expressions that use it fail.
     private final Map<String, Object> variables = new LinkedHashMap<>();
 
     private PolicyExpressions(JsonNode spec, JsonNode request, JsonNode namespace) {
@@ -39,7 +42,8 @@ final class PolicyExpressions {
         this.namespace = namespace;
     }
 
-    /// Returns what is wrong with a policy, including what Althing cannot enforce.
+    /// Returns the validation errors of a policy. Features that Althing cannot enforce are errors
+    /// too.
     static List<FieldError> errors(JsonNode policy) {
         ObjectField spec = ObjectField.root(policy, null).get("spec");
         spec.get("paramKind").forbidIfSet("Althing does not support parameters; write the values into `variables`");
@@ -66,9 +70,10 @@ final class PolicyExpressions {
         }
     }
 
-    /// Returns the validations that fail, and the errors that the `failurePolicy` does not ignore.
+    /// Evaluates a policy for a request. Returns the failed validations, and the evaluation errors
+    /// unless `failurePolicy` is `Ignore`.
     ///
-    /// @param namespace a missing node for an object without a namespace
+    /// @param namespace the Namespace object; a missing node for a cluster-scoped object
     static List<Failure> failures(JsonNode spec, JsonNode request, JsonNode namespace) {
         return new PolicyExpressions(spec, request, namespace).failures();
     }
@@ -100,7 +105,8 @@ final class PolicyExpressions {
         return failures;
     }
 
-    /// Returns nothing after an error, which it adds to the failures.
+    /// Evaluates a condition. After an error it returns an empty result, and adds a failure unless
+    /// `failurePolicy` is `Ignore`.
     private Optional<Boolean> test(JsonNode rule, List<Failure> failures) {
         try {
             return Optional.of(evaluate(rule.path("expression"), Boolean.class));
@@ -123,7 +129,7 @@ final class PolicyExpressions {
     }
 
     private <T> T evaluate(JsonNode expression, Class<T> result) {
-        // A copy, because a variable can have the map itself as its value.
+        // Pass a copy of the variables, because a variable's value could be the map itself.
         return new CelProgram(expression.asText(), result, DECLARED, steps)
                 .evaluate(
                         result,

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Calls the mutating webhooks one after the other, and the validating ones at the same time.
+/// The admission check that calls webhooks. Mutating webhooks are called one after another, and
+/// validating webhooks in parallel.
 public final class WebhookAdmission implements Admission {
     private final WebhookClient client;
     private final LocalObjects objects;
@@ -31,7 +32,8 @@ public final class WebhookAdmission implements Admission {
     @Override
     public CompletionStage<ObjectNode> mutate(ObjectWrite write, ObjectNode object) {
         List<AdmissionCall> calls = calls(WebhookConfigurations.MUTATING, write);
-        // What each webhook has left, by its position. Each stage ends before the next begins.
+        // The object that each webhook returned, by its position. It needs no lock, because the stages run one
+        // after another.
         Map<Integer, ObjectNode> left = new HashMap<>();
         CompletableFuture<ObjectNode> last = completedFuture(object);
         for (int i = 0; i < 2 * calls.size(); i++) {
@@ -65,7 +67,8 @@ public final class WebhookAdmission implements Admission {
 
     private List<AdmissionCall> calls(ApiResource kind, ObjectWrite write) {
         List<ObjectNode> configurations = objects.list(kind, "");
-        // A webhook that fails must not prevent its own removal.
+        // Webhooks are not called for their own API group, so that a failing webhook cannot prevent its own
+        // removal.
         if (configurations.isEmpty() || write.type().group().equals(WebhookConfigurations.GROUP)) {
             return List.of();
         }

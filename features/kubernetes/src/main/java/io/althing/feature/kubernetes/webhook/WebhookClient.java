@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Sends reviews to the webhook of a `clientConfig`. Any thread.
+/// Sends review requests to the webhook that a `clientConfig` describes. Thread-safe.
 public final class WebhookClient {
     private static final int HTTPS_PORT = 443;
 
@@ -35,10 +35,11 @@ public final class WebhookClient {
         this.objects = objects;
     }
 
-    /// Returns the `response` of a review. [#causeOf] describes a failure.
+    /// Sends a review, and returns the `response` field of the answer. Use [#causeOf] to get the
+    /// message of a failure.
     ///
     /// @param kind `AdmissionReview` or `ConversionReview`
-    /// @param request gets a `uid`
+    /// @param request the request; this method adds a `uid` to it
     public CompletableFuture<JsonNode> review(
             JsonNode config, String apiVersion, String kind, ObjectNode request, int timeoutSeconds) {
         String uid = UUID.randomUUID().toString();
@@ -62,7 +63,7 @@ public final class WebhookClient {
                         .getMessage());
     }
 
-    /// Returns the failure of a call, for [#causeOf].
+    /// Creates the exception for a failed call. [#causeOf] returns its message.
     public static CompletionException failed(String cause) {
         return new CompletionException(new IOException(cause));
     }
@@ -89,14 +90,16 @@ public final class WebhookClient {
         return response;
     }
 
-    /// Returns the first of a webhook's review versions that is known here.
+    /// Returns the first of a webhook's review versions that Althing supports.
     public static Optional<String> reviewVersion(JsonNode versions) {
         return ObjectJson.texts(versions).stream()
                 .filter(Set.of("v1", "v1beta1")::contains)
                 .findFirst();
     }
 
-    /// @throws IllegalArgumentException if the names or the path cannot be part of a URL
+    /// Builds the URL of a webhook from its `clientConfig`.
+    ///
+    /// @throws IllegalArgumentException if the names or the path do not form a valid URL
     static URI urlOf(JsonNode config, int timeoutSeconds) {
         JsonNode service = config.path("service");
         String url = !service.isObject()

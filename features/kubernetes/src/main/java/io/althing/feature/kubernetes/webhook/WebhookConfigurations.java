@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The rules for the objects that configure webhooks.
+/// Validates the objects that configure webhooks.
 public final class WebhookConfigurations {
     static final String GROUP = "admissionregistration.k8s.io";
     static final ApiResource MUTATING =
@@ -33,7 +33,7 @@ public final class WebhookConfigurations {
 
     private WebhookConfigurations() {}
 
-    /// Returns what is wrong with a mutating or a validating configuration.
+    /// Returns the validation errors of a mutating or a validating webhook configuration.
     public static List<FieldError> validate(JsonNode configuration) {
         List<FieldError> errors = new ArrayList<>();
         Set<String> names = new HashSet<>();
@@ -135,7 +135,7 @@ public final class WebhookConfigurations {
         }
     }
 
-    /// Compiles a condition of `object`, `oldObject` and `request`.
+    /// Compiles a match condition, which may use the variables `object`, `oldObject` and `request`.
     static CelProgram condition(String expression, Steps steps) {
         return new CelProgram(
                 expression,

@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Decides whether the rules and selectors of a webhook concern a write.
+/// Decides whether the rules and selectors of a webhook match a write.
 final class WebhookRules {
     private WebhookRules() {}
 
-    /// Returns the version in which the webhook wants the object, if it wants it.
+    /// Returns the API version in which a webhook's rules match a write; empty if they do not
+    /// match.
     static Optional<Resource> versionFor(JsonNode hook, ObjectWrite write, Resource requested, List<Resource> served) {
         boolean isExact = hook.path("matchPolicy").asText().equals("Exact");
         Stream<Resource> equivalent =
@@ -54,7 +55,7 @@ final class WebhookRules {
         } else if (write.type().equals(ApiResource.NAMESPACES)) {
             return ofNamespaces.selects(object);
         }
-        // A namespace that this member does not know yet must not let a write escape its webhook.
+        // Treat a namespace that this member does not know yet as selected, so that no write bypasses the webhook.
         return !write.type().isNamespaced()
                 || ofNamespaces.requirements().isEmpty()
                 || objects.find(ApiResource.NAMESPACES, "", write.key().namespace())

@@ -4,20 +4,25 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// Sends requests to webhooks. Any thread.
+/// Sends HTTP requests to webhooks. Implementations must be thread-safe.
 public interface WebhookTransport {
-    /// Fails all calls.
+    /// A transport that fails every call.
     WebhookTransport NONE = (_, _, _) -> CompletableFuture.failedFuture(new IOException("there is no network"));
 
-    /// @param host what is connected to
-    /// @param serverName what the certificate must name
-    /// @param caBundle the trusted certificates, as PEM in Base64; empty for those of the JDK
+    /// The server of a webhook.
+    ///
+    /// @param host the host name or IP address to connect to
+    /// @param serverName the name that the server's certificate must have
+    /// @param caBundle the trusted certificates, as PEM in Base64; empty to trust the JDK's
+    ///     defaults
     record Target(String host, int port, String serverName, String caBundle) {}
 
-    /// @param path with its query
+    /// A POST request with a JSON body.
+    ///
+    /// @param path the path, including the query string
     record Post(String path, byte[] json) {}
 
-    /// Returns the body of a successful response, on a thread that may compute. The message of a
-    /// failure names its cause.
+    /// Sends a request, and returns the body of a successful response. The future completes on a
+    /// thread on which callbacks may compute. The message of a failure names its cause.
     CompletableFuture<byte[]> send(Target target, Post request, Duration timeout);
 }

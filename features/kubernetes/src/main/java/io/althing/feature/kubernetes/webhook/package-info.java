@@ -1,4 +1,4 @@
-/// Calls of admission and conversion webhooks.
+/// Calls admission and conversion webhooks, and enforces ValidatingAdmissionPolicies.
 @NullMarked
 package io.althing.feature.kubernetes.webhook;
 

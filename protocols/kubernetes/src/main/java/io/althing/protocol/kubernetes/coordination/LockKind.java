@@ -23,7 +23,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The kind `Lock` or `Election`.
+/// The read-only resource for the kind `Lock` or `Election`. It builds the objects of that kind
+/// from the state of the cluster's locks.
 record LockKind(ApiResource type, ResourceType resourceType) implements Resource {
     static final List<LockKind> ALL = List.of(
             new LockKind(new ApiResource("althing.io", "v1", "locks", "Lock", false), ResourceType.LOCK),
@@ -34,8 +35,8 @@ record LockKind(ApiResource type, ResourceType resourceType) implements Resource
             beyond = "further ones are only counted")
     private static final int OWNERS_MAX = 20;
 
-    /// Returns the name of the object for a lock. A path cannot have a slash, so that becomes a
-    /// colon; other special bytes become `~` and two hexadecimal digits.
+    /// Converts the name of a lock to an object name. A slash becomes a colon, because a name must
+    /// be one segment of a URL path. Other special bytes become `~` and two hexadecimal digits.
     static String objectName(Bytes name) {
         var text = new StringBuilder();
         for (byte each : name.array()) {
@@ -62,7 +63,7 @@ record LockKind(ApiResource type, ResourceType resourceType) implements Resource
                 URLDecoder.decode(escaped, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /// Returns an object that has only its name, as for a deletion.
+    /// Returns an object with only its name and its revision, as the event for a deletion needs it.
     ObjectNode bare(Bytes name, long revision) {
         ObjectNode object = type.newObject("", objectName(name));
         Metadata.of(object).put("resourceVersion", Long.toString(revision));
@@ -70,7 +71,9 @@ record LockKind(ApiResource type, ResourceType resourceType) implements Resource
         return object;
     }
 
-    /// @param createdMillis when the lock was last free; 0 if that is not known
+    /// Returns the object for a lock, with its holders and its waiting owners.
+    ///
+    /// @param createdMillis the time at which the lock was last free; 0 if unknown
     ObjectNode describe(KeyspaceView keys, Bytes name, long revision, long createdMillis) {
         ObjectNode object = bare(name, revision);
         if (createdMillis > 0) {

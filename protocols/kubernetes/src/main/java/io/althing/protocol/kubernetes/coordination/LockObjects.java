@@ -35,8 +35,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The locks or elections that one request may see: those whose names the cluster's roles let its
-/// user read. No binding and no token of a service account opens them.
+/// Lists and watches the locks or elections for one request. The user sees only those whose names
+/// the cluster's own roles let it read. RBAC bindings and tokens of service accounts grant no
+/// access to them.
 public final class LockObjects implements ObjectSource {
     public static final List<Resource> KINDS = List.copyOf(LockKind.ALL);
 
@@ -106,8 +107,8 @@ public final class LockObjects implements ObjectSource {
                 && access.mayRead(named, permission);
     }
 
-    /// Each part shows the latest state. All have the revision of the first, so a watch from there
-    /// misses nothing.
+    /// Lists the locks. Each chunk shows the latest state, but reports the revision of the first
+    /// chunk, so that a watch from that revision misses no change.
     @Override
     public CompletableFuture<ListPart> list(ListOptions options) {
         if (options.resourceVersionMatch().equals("Exact")) {
@@ -139,7 +140,8 @@ public final class LockObjects implements ObjectSource {
         });
     }
 
-    /// A new value of a leader changes only its hold.
+    /// Returns the revision of a lock's last change. The row of the first holder counts too,
+    /// because a leader's new value changes only that row.
     private static long lastChange(KeyspaceView keys, Row<ResourceId, ResourceUsage> row) {
         var hold = HOLDS.where(row.key()).first(keys);
         return Math.max(row.modRevision(), hold == null ? 0 : hold.modRevision());

@@ -30,8 +30,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// Follows locks or elections. It notes which of them have changed and sends their latest state, so
-/// a client that is slower than a busy lock misses the holders in between.
+/// Watches locks or elections. It records only which locks have changed, and sends their latest
+/// state. So a client that is slower than a busy lock misses the holders in between.
 final class LockWatch implements ObjectWatch, ChangeFeed.Listener {
     @Limit(
             of = "changed locks that a watch of kubectl has not received",
@@ -40,7 +40,10 @@ final class LockWatch implements ObjectWatch, ChangeFeed.Listener {
 
     private static final int BATCH_MAX = 200;
 
-    /// @param existed whether the client knows the lock
+    /// A changed lock that has not been sent yet.
+    ///
+    /// @param existed whether the client already knows the lock, which makes the event `MODIFIED`
+    ///     instead of `ADDED`
     private record Pending(ResourceId id, long revision, boolean existed) {}
 
     private final LockObjects objects;
@@ -57,7 +60,7 @@ final class LockWatch implements ObjectWatch, ChangeFeed.Listener {
     @GuardedBy("this")
     private long seenRevision;
 
-    // Used by one call of next at a time.
+    // These fields need no lock, because calls of next never overlap.
     private @Nullable ListPart initial;
     private final boolean marksEndOfInitial;
 

@@ -1,4 +1,5 @@
-/// Shows the cluster's locks and elections as kinds that can be read and watched.
+/// Exposes the cluster's locks and elections as read-only Kubernetes kinds, which clients can get,
+/// list and watch.
 @NullMarked
 package io.althing.protocol.kubernetes.coordination;
 

@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The lists of groups, versions and resources, in the legacy and in the aggregated form.
+/// Builds the discovery documents, which list the API groups, versions and resources, in the legacy
+/// and in the aggregated format.
 final class DiscoveryDocuments {
     private static final List<String> ALL_VERBS =
             List.of("create", "delete", "deletecollection", "get", "list", "patch", "update", "watch");
@@ -46,7 +47,8 @@ final class DiscoveryDocuments {
         }
     }
 
-    /// By group and version. Clients prefer the first of each.
+    /// The resources by group and by version. The order matters, because clients prefer the group
+    /// or version that is listed first.
     private final Map<String, Map<String, List<Listed>>> groups = new LinkedHashMap<>();
 
     DiscoveryDocuments(List<Resource> resources, List<ResourceHandler> handlers) {
@@ -81,7 +83,8 @@ final class DiscoveryDocuments {
                 .add(listed);
     }
 
-    /// Orders stable versions before beta before alpha, newer ones first, and other names last.
+    /// Returns the sort key of a version. Stable versions come before beta, and beta before alpha.
+    /// Within each, newer versions come first. Names of another form come last.
     private static String rank(String version) {
         Matcher parts = VERSION.matcher(version);
         if (!parts.matches()) {
@@ -93,7 +96,9 @@ final class DiscoveryDocuments {
                 + version;
     }
 
-    /// @param address under which the client has reached this member
+    /// Returns the document for `/api`.
+    ///
+    /// @param address the address at which the client has reached this member
     static ObjectNode coreVersions(String address) {
         ObjectNode versions = ObjectJson.object().put("kind", "APIVersions");
         versions.putArray("versions").add("v1");
@@ -149,7 +154,9 @@ final class DiscoveryDocuments {
         return list;
     }
 
-    /// @param isCore whether to list the core group, or all others
+    /// Returns the aggregated discovery document.
+    ///
+    /// @param isCore true to list only the core group, and false to list all other groups
     ObjectNode aggregated(String apiVersion, boolean isCore) {
         ObjectNode list =
                 ObjectJson.object().put("kind", "APIGroupDiscoveryList").put("apiVersion", apiVersion);

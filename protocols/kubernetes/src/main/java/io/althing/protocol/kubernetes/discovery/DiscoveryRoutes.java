@@ -35,8 +35,9 @@ public final class DiscoveryRoutes {
     private final ReadQueue queue;
     private volatile @Nullable Schemas schemas;
 
-    /// @param unstored kinds of the handlers that OpenAPI describes
-    /// @param queue builds the OpenAPI documents
+    /// @param unstored the kinds that handlers serve without storing them, and that OpenAPI should
+    ///     describe too
+    /// @param queue the queue on which the OpenAPI documents are built
     public DiscoveryRoutes(
             Member member, ObjectApis apis, List<ResourceHandler> handlers, List<Resource> unstored, ReadQueue queue) {
         this.member = member;

@@ -13,9 +13,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Parses the bodies of requests. Users take turns with large ones. Any thread.
+/// Parses the bodies of requests. Large bodies are parsed on a queue that serves users in turn.
+/// Thread-safe.
 public final class BodyReader {
-    /// How many trees of its object a write has at a time.
+    /// The number of copies of an object's tree that a write holds at once. It is used to estimate
+    /// the memory of a request.
     public static final int COPIES = 3;
 
     private static final int SMALL_BYTES = 16 << 10;
@@ -41,9 +43,10 @@ public final class BodyReader {
                 "the body of the request was in an unknown format - accepted media types include: " + accepted);
     }
 
-    /// Returns an object; one without fields if the body is empty.
+    /// Parses a body that must be an object, according to its media type. An empty body yields an
+    /// empty object.
     ///
-    /// @param problems takes texts about duplicate fields
+    /// @param problems receives messages about duplicate fields
     public ObjectNode object(KubernetesCall call, Consumer<String> problems) {
         if (call.body().length == 0) {
             return ObjectJson.object();
@@ -72,7 +75,8 @@ public final class BodyReader {
 
     private JsonNode parse(KubernetesCall call, boolean mayHaveAliases, Function<byte[], JsonNode> parser) {
         byte[] body = call.body();
-        // With aliases, a short body stands for any tree. It is counted before it waits for anything.
+        // With YAML aliases, a short body can expand to a large tree. Charge its memory at once, before the request
+        // waits for anything.
         Supplier<JsonNode> counted = () -> {
             JsonNode tree = parser.apply(body);
             call.hold(COPIES * ObjectMemory.of(tree));

@@ -15,17 +15,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// Limits the requests that a member serves at a time, and knows its watches. Any thread.
+/// Limits the number and the memory of the requests in progress at a member, and tracks the open
+/// watches so that they can be ended at a stop. Thread-safe.
 public final class CallsInProgress {
     @Limit(
             of = "requests of Kubernetes' API in progress at a member, without watches",
             beyond = "status 429; the last eighth is for users who have few")
     private static final int REQUESTS_MAX = 1_024;
 
-    /// An estimate of the memory of a body without its trees, for each of its bytes.
+    /// The estimated bytes of memory for each byte of a body, not counting its parsed trees.
     private static final int BODY_EXPANSION = 4;
 
-    /// Not counted of each request, so that ordinary ones are served while others use all memory.
+    /// The memory that each request may use without being charged, so that ordinary requests are
+    /// still served while others use the whole budget.
     private static final int FREE_BYTES = 64 << 10;
 
     private static final long USER_BYTES_MAX = Runtime.getRuntime().maxMemory() / 10;
@@ -36,7 +38,7 @@ public final class CallsInProgress {
 
     private final ResponseBudget budget;
 
-    /// Each with what asks its handler to end it.
+    /// The open streams, each with the action that asks its handler to end it.
     private final Map<HttpStream, Runnable> streams = new ConcurrentHashMap<>();
 
     private volatile boolean isDraining;
@@ -51,7 +53,8 @@ public final class CallsInProgress {
         this.budget = budget;
     }
 
-    /// What one request in progress uses. One thread at a time.
+    /// The slot and the memory that one request in progress holds. Only one thread at a time may
+    /// use it.
     final class Share {
         private final String user;
         private final ResponseBudget.Reservation memory = budget.open();
@@ -62,7 +65,9 @@ public final class CallsInProgress {
             this.user = user;
         }
 
-        /// A request that is alone always fits, so that each stored object can be deleted.
+        /// Charges more memory to this request, or throws if the budget is exhausted. The charge is
+        /// capped at the limit for one user, so that a single request always fits and every stored
+        /// object can be deleted.
         void hold(long bytes) {
             wanted += bytes;
             long more = Math.clamp(wanted - FREE_BYTES, 0, USER_BYTES_MAX) - held;
@@ -118,8 +123,8 @@ public final class CallsInProgress {
         }
     }
 
-    /// Ends all watches in the regular way, so that their clients go on at another member. Waits
-    /// a short time for their last bookmarks.
+    /// Ends all watches cleanly, so that their clients continue at another member. Waits up to a
+    /// second for the final bookmarks to be sent.
     public void drain() {
         isDraining = true;
         streams.values().forEach(Runnable::run);

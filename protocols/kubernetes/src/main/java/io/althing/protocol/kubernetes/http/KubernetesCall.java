@@ -36,7 +36,8 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// One request and its response. Belongs to the virtual thread of the request.
+/// One HTTP request and its response. Use it only on the virtual thread of the request, unless a
+/// method says otherwise.
 public final class KubernetesCall {
     @Limit(
             of = "warnings in one response of Kubernetes' API",
@@ -55,7 +56,8 @@ public final class KubernetesCall {
     private final byte[] body;
     private final HttpHeaders responseHeaders = new DefaultHttpHeaders();
 
-    /// Guarded by itself: the checks of a write run on other threads.
+    /// The values for the header `Warning`. Guarded by its own lock, because the checks of a write
+    /// add warnings from other threads.
     @GuardedBy("itself")
     private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -66,7 +68,8 @@ public final class KubernetesCall {
     private CallsInProgress.@Nullable Share share;
     private @Nullable HttpStream stream;
 
-    /// Copies what it needs of the request, within the handler of the exchange.
+    /// Copies the needed parts of the request. It must be called within the handler of the
+    /// exchange, while the request is still valid.
     KubernetesCall(HttpExchange exchange, CallsInProgress calls) {
         this.exchange = exchange;
         this.calls = calls;
@@ -132,16 +135,20 @@ public final class KubernetesCall {
         }
     }
 
-    /// @param current returns the user as it is now
+    /// Sets the user of this request, and counts the request against the limits.
+    ///
+    /// @param current returns the user with its current groups; it is called again during long
+    ///     responses
     void identify(Supplier<UserInfo> current) {
         identity = current;
         user = current.get();
         share = calls.admit(user.caller(), body.length);
     }
 
-    /// Counts more memory for this request until it ends.
+    /// Charges more memory to this request, until the request ends.
     ///
-    /// @throws RuntimeException that becomes the status 429, if the requests in progress have all of it
+    /// @throws RuntimeException if the memory for requests is exhausted; the client then gets
+    ///     status 429
     public void hold(long bytes) {
         Objects.requireNonNull(share, "the request is not in progress").hold(bytes);
     }
@@ -153,19 +160,20 @@ public final class KubernetesCall {
         }
     }
 
-    /// Returns the sender as it was when the request began.
+    /// Returns the user, with the groups that it had when the request began.
     public UserInfo user() {
         return Objects.requireNonNull(user, "a public route has no user");
     }
 
-    /// Returns the sender with its present groups, for a response that lasts.
+    /// Returns the user with its current groups. Long-running responses use it to check permissions
+    /// again.
     ///
-    /// @throws ApiStatusException if its credentials have been revoked
+    /// @throws ApiStatusException if the user's credentials have been revoked
     public UserInfo currentUser() {
         return Objects.requireNonNull(identity, "a public route has no user").get();
     }
 
-    /// Adds a header `Warning` to the response. Any thread.
+    /// Adds a header `Warning` to the response. Any thread may call it.
     public void warn(String text) {
         String plain = text.substring(0, Math.min(text.length(), WARNING_LENGTH_MAX))
                 .replaceAll("\\p{Cntrl}", " ")
@@ -190,7 +198,7 @@ public final class KubernetesCall {
         exchange.respond(withHeaders(HttpExchange.response(status, contentType, Unpooled.wrappedBuffer(parts))));
     }
 
-    /// Sends a document that changes rarely, unless the client has it.
+    /// Sends a rarely changing document with an `ETag`, or status 304 if the client already has it.
     public void respondCacheable(String contentType, byte[] document) {
         var checksum = new CRC32C();
         checksum.update(document);
@@ -203,17 +211,17 @@ public final class KubernetesCall {
         }
     }
 
-    /// Begins a response of unknown length. It ends when the handler returns, and before the member
-    /// stops.
+    /// Starts a streamed response of unknown length. The stream ends when the handler returns.
     public HttpStream stream(String contentType) {
         return open(contentType, false);
     }
 
-    /// As [#stream], for a response that waits for changes: the request no longer counts as in
-    /// progress.
+    /// Starts a streamed response that waits for changes, such as a watch. Unlike with [#stream],
+    /// the request then no longer counts against the limits for requests in progress.
     ///
     /// @param mayUpgrade whether a client that asks for a WebSocket gets one
-    /// @param atStop ends the response when the member stops, or lets the handler return soon
+    /// @param atStop is called when the member stops; it must end the stream, or make the handler
+    ///     return soon
     public HttpStream follow(String contentType, boolean mayUpgrade, Consumer<HttpStream> atStop) {
         release();
         HttpStream opened = open(contentType, mayUpgrade);

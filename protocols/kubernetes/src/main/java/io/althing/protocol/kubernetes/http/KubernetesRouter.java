@@ -9,15 +9,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Takes each request off the event loop, finds its user and its route, and turns failures into a
-/// `Status`.
+/// Moves each request from the event loop to its own thread, finds its route, authenticates its
+/// user, and sends failures as a Kubernetes `Status`.
 public final class KubernetesRouter {
     private final HttpRouter<KubernetesRoute> router;
     private final Executor threads;
     private final CallsInProgress calls;
     private final Function<KubernetesCall, Supplier<UserInfo>> users;
 
-    /// @param users authenticates a request
+    /// @param users authenticates a request, and returns a supplier of its current user
     public KubernetesRouter(
             List<KubernetesRoute> routes,
             Executor threads,

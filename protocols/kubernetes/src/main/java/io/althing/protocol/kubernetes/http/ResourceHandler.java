@@ -6,12 +6,12 @@ import java.util.function.BiConsumer;
 
 /// Serves a kind or a subresource that is not stored, such as `pods/log`.
 ///
-/// @param type the resource of the path
-/// @param subresource empty for the resource itself
-/// @param responseType the kind that discovery names
-/// @param verbs others are refused
-/// @param handler is called once the request is authorised. It may block, and responds before it
-///     returns
+/// @param type the resource that the path names
+/// @param subresource the subresource that the path names; empty for the resource itself
+/// @param responseType the kind of the response, as discovery lists it
+/// @param verbs the supported verbs; all others are rejected
+/// @param handler is called once the request is authorized. It may block, and must respond before
+///     it returns
 public record ResourceHandler(
         ApiResource type,
         String subresource,

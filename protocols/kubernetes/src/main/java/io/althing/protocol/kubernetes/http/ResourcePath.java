@@ -8,9 +8,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A path below `/api` or `/apis`. A part that the path does not have is empty.
+/// A parsed URL path below `/api` or `/apis`. Components that the path lacks are empty strings.
 ///
-/// @param isWatch whether it has the old form `/watch/…`
+/// @param isWatch whether the path has the deprecated form `/watch/…`
 public record ResourcePath(
         String group,
         String version,
@@ -21,7 +21,9 @@ public record ResourcePath(
         boolean isWatch) {
     private static final Set<String> OF_NAMESPACE = Set.of("status", "finalize", "history", "restore");
 
-    /// @param encoded as the client has sent it
+    /// Parses a path.
+    ///
+    /// @param encoded the path as the client has sent it, still URL-encoded
     /// @throws IllegalArgumentException if an escape is malformed
     public static ResourcePath parse(String encoded) {
         var parts = new ArrayDeque<String>();
@@ -46,7 +48,8 @@ public record ResourcePath(
         return Objects.requireNonNullElse(parts.poll(), "");
     }
 
-    /// Only `proxy` has a path of its own.
+    /// Returns the subresource from the remaining segments. Only `proxy` may be followed by a
+    /// further path, which is dropped.
     private static String last(ArrayDeque<String> parts) {
         return "proxy".equals(parts.peek()) ? "proxy" : String.join("/", parts);
     }

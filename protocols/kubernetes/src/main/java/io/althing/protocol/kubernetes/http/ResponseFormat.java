@@ -5,21 +5,23 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The form of a response, chosen by the header `Accept`.
+/// The format of a response, chosen by the header `Accept`.
 ///
-/// @param as such as `Table`; empty for the object itself
-/// @param version of that form
+/// @param as the kind to convert the response to, such as `Table`; empty for the object itself
+/// @param group the API group of that kind
+/// @param version the API version of that kind
 public record ResponseFormat(String mediaType, String as, String group, String version) {
     public static final String JSON = "application/json";
     public static final ResponseFormat PLAIN = new ResponseFormat(JSON, "", "", "");
 
-    /// JSON is also YAML.
+    /// The accepted media types. YAML is among them, because JSON is valid YAML.
     private static final Set<String> MEDIA_TYPES = Set.of(JSON, "application/yaml", "application/*", "*/*");
 
-    /// Returns the first acceptable form.
+    /// Returns the first format in an `Accept` header that the server can produce.
     ///
-    /// @param forms the possible ones besides the object itself, each as `GROUP/VERSION/NAME`
-    /// @throws ApiStatusException with the code 406 if there is none
+    /// @param forms the supported conversions, each as `GROUP/VERSION/KIND`; the plain object is
+    ///     always supported
+    /// @throws ApiStatusException 406 if no format is supported
     public static ResponseFormat choose(String accept, Set<String> forms) {
         if (accept.isBlank()) {
             return PLAIN;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 
-/// The errors of this protocol, and the translation of the platform's.
+/// Creates the HTTP errors of this protocol, and converts failures of the platform to them.
 public final class StatusResponses {
     private StatusResponses() {}
 
@@ -30,7 +30,9 @@ public final class StatusResponses {
         return new ApiStatusException(429, "TooManyRequests", why).retryAfter(1);
     }
 
-    /// @param kind such as `ListOptions`
+    /// Returns the error for an invalid query parameter.
+    ///
+    /// @param kind the kind of the options, such as `ListOptions`
     public static ApiStatusException invalidOption(String kind, FieldError cause) {
         return ApiStatusException.invalid(new ApiResource("meta.k8s.io", "v1", "", kind, false), "", List.of(cause));
     }
@@ -46,8 +48,8 @@ public final class StatusResponses {
         };
     }
 
-    /// Clients repeat a request whose response has `Retry-After`, so only one without effect gets
-    /// it.
+    /// Converts a failure of the platform. Clients retry every request whose response has
+    /// `Retry-After`, so only a request that had no effect gets that header.
     private static ApiStatusException ofPlatform(RequestException error) {
         String text = RequestErrors.plainText(error).replaceFirst("^althing: ", "");
         return switch (error.kind()) {

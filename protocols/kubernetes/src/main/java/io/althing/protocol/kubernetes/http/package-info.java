@@ -1,4 +1,5 @@
-/// Requests and responses of Kubernetes' API. Each request has a virtual thread, so handlers block.
+/// The HTTP layer of the Kubernetes API: routing, parsing of requests, limits and responses. Each
+/// request has its own virtual thread, so handlers may block.
 @NullMarked
 package io.althing.protocol.kubernetes.http;
 

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Gives `ctl kubeconfig` the port, the certificate and a token. It is on the client port, which
-/// `ctl` trusts already.
+/// The HTTP route from which `ctl kubeconfig` gets the Kubernetes port, the certificate and a
+/// token. It is served on the normal client port, which `ctl` already trusts.
 public final class KubeconfigRoute {
     private static final long LIFE_SECONDS_DEFAULT = 30 * 24 * 3600;
 

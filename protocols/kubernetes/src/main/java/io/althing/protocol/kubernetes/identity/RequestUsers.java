@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Finds the user of a request and checks its permissions. Blocks.
+/// Authenticates the user of a request, and checks the user's permissions. Its methods may block.
 public final class RequestUsers {
     private final Member member;
     private final ClientAuthentication authentication;
@@ -39,9 +39,10 @@ public final class RequestUsers {
         this.authorization = authorization;
     }
 
-    /// Authenticates a request and charges it to its user.
+    /// Authenticates a request, and counts it against the limits of its user.
     ///
-    /// @return gives the user as it is at that time, and throws once its credentials are revoked
+    /// @return a supplier of the user with its current groups, which throws once the credentials
+    ///     have been revoked
     public Supplier<UserInfo> identify(KubernetesCall call) {
         Supplier<UserInfo> sender = authenticate(call);
         if (call.headers().names().stream().noneMatch(name -> name.regionMatches(true, 0, "Impersonate-", 0, 12))) {
@@ -72,7 +73,9 @@ public final class RequestUsers {
         };
     }
 
-    /// @param audiences the token must be meant for one of them
+    /// Verifies a signed token, and returns a supplier of its user.
+    ///
+    /// @param audiences the accepted audiences; the token must name at least one of them
     Supplier<UserInfo> ofToken(String token, List<String> audiences) {
         SignedTokens.TokenClaims claims = tokens.verify(token);
         if (Collections.disjoint(claims.audiences(), audiences)) {
@@ -86,13 +89,15 @@ public final class RequestUsers {
         };
     }
 
-    /// @throws ApiStatusException with the code 403 unless the request is allowed
+    /// Checks that the user of a request may perform an action.
+    ///
+    /// @throws ApiStatusException 403 if the request is not allowed
     public void require(KubernetesCall call, AccessRequest request) {
         withLatestState(() -> authorization.require(call.user(), request));
     }
 
-    /// Repeats a check that fails once this member has caught up: another member may just have
-    /// granted the right.
+    /// Runs a check. If it fails, waits until this member has caught up, and runs it again, because
+    /// the permission may just have been granted at another member.
     private void withLatestState(Runnable check) {
         try {
             check.run();

@@ -26,7 +26,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 
-/// The kinds whose creation asks a question and stores nothing, and the tokens of service accounts.
+/// Serves the review kinds, such as TokenReview and SubjectAccessReview, and issues the tokens of
+/// service accounts. Creating a review returns an answer, and stores nothing.
 public final class Reviews {
     private static final String AUTHENTICATION = "authentication.k8s.io";
     private static final String AUTHORIZATION = "authorization.k8s.io";
@@ -34,7 +35,7 @@ public final class Reviews {
     private static final long LIFE_SECONDS_DEFAULT = 3600;
     private static final ApiResource TOKEN_REQUEST = new ApiResource(AUTHENTICATION, "v1", "", "TokenRequest", true);
 
-    /// Returns the status of a review.
+    /// Computes the `status` of a review from its `spec`.
     private interface Answer {
         ObjectNode to(KubernetesCall call, ResourcePath path, ObjectNode spec);
     }
@@ -92,7 +93,8 @@ public final class Reviews {
         return json;
     }
 
-    /// It knows only signed tokens: otherwise it would be a way to try passwords.
+    /// Answers a TokenReview. It accepts only signed tokens, because it could otherwise be used to
+    /// guess passwords.
     private ObjectNode reviewToken(ObjectNode spec) {
         String token = spec.path("token").asText("");
         List<String> audiences = audiences(spec);

@@ -26,8 +26,9 @@ import java.util.function.Supplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Tokens that outlast a login, as JSON Web Tokens. Members sign them with the key that they share
-/// while authentication is on, so they are stored nowhere and are valid at each member. Any thread.
+/// Issues and verifies long-lived JSON Web Tokens. Members sign them with a key that they share
+/// while authentication is on. So tokens are not stored, and every member accepts them.
+/// Thread-safe.
 public final class SignedTokens {
     /// The audience of the tokens that this API accepts.
     static final String AUDIENCE = "https://kubernetes.default.svc";
@@ -40,7 +41,8 @@ public final class SignedTokens {
             encode("{\"alg\":\"HS256\",\"kid\":\"althing-kubernetes\"}".getBytes(UTF_8)) + ".";
     private static final String ACCOUNT = "kubernetes.io";
 
-    /// The objects whose deletion revokes a token, by the name of their claim.
+    /// The kinds of object to which a token can be bound, by the name of their claim in the token.
+    /// Deleting a bound object revokes the token.
     static final Map<String, ApiResource> BOUND = Map.of(
             "serviceaccount",
             ApiResource.SERVICE_ACCOUNTS,
@@ -51,10 +53,12 @@ public final class SignedTokens {
             "node",
             ApiResource.NODES);
 
-    /// @param expiresMillis since 1970
+    /// A newly issued token.
+    ///
+    /// @param expiresMillis the time of expiry, in milliseconds since 1970
     public record IssuedToken(String text, long expiresMillis) {}
 
-    /// The content of a token whose signature is right.
+    /// The claims of a token whose signature has been verified.
     record TokenClaims(String subject, String issuer, List<String> audiences, JsonNode all) {}
 
     private final Supplier<AuthState> auth;
@@ -67,7 +71,7 @@ public final class SignedTokens {
         this.objects = objects;
     }
 
-    /// Returns a token of a user of the cluster. A new password revokes it.
+    /// Issues a token for a user of the cluster. Changing the user's password revokes the token.
     public IssuedToken ofUser(User user, long lifeSeconds) {
         return sign(
                 ObjectJson.object().put("passwordRevision", user.passwordRevision()),
@@ -77,9 +81,11 @@ public final class SignedTokens {
                 lifeSeconds);
     }
 
-    /// Returns a token of a service account. Its requests count for the limits of the issuer.
+    /// Issues a token for a service account. Requests with the token count against the limits of
+    /// the issuer.
     ///
-    /// @param bound the account, and other objects that must exist
+    /// @param bound the service account, followed by any other objects whose deletion revokes the
+    ///     token
     IssuedToken ofServiceAccount(Caller issuer, List<ObjectNode> bound, List<String> audiences, long lifeSeconds) {
         ObjectNode claims = ObjectJson.object();
         ObjectNode account = claims.putObject(ACCOUNT).put("namespace", Metadata.namespace(bound.getFirst()));
@@ -110,7 +116,8 @@ public final class SignedTokens {
         return token.startsWith(HEADER);
     }
 
-    /// Checks the signature and the expiry, but not [#requireUnrevoked].
+    /// Checks the signature and the expiry of a token, and returns its claims. It does not check
+    /// for revocation; call [#requireUnrevoked] for that.
     TokenClaims verify(String token) {
         int end = token.lastIndexOf('.');
         if (!auth.get().isEnabled()
@@ -158,7 +165,8 @@ public final class SignedTokens {
         });
     }
 
-    /// The key differs from that of logins, so that neither kind of token passes as the other.
+    /// Computes the signature. Its key differs from the key for login tokens, so that neither kind
+    /// of token is accepted as the other.
     private String signature(String signed) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);

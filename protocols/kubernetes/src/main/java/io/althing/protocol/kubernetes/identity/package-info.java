@@ -1,4 +1,5 @@
-/// Who sends a request: tokens, impersonation, and the reviews that tell clients about both.
+/// Authenticates requests, with tokens and impersonation, and serves the review kinds with which
+/// clients ask about identities and permissions.
 @NullMarked
 package io.althing.protocol.kubernetes.identity;
 

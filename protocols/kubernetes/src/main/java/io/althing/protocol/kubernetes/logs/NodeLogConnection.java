@@ -20,7 +20,9 @@ final class NodeLogConnection {
     private final PushbackInputStream in;
     private final LogCipher cipher;
 
-    /// @param socket not connected; the caller closes it
+    /// Connects to an agent, and sends the request.
+    ///
+    /// @param socket a socket that is not connected yet; the caller must close it
     NodeLogConnection(Socket socket, InetSocketAddress agent, byte[] key, LogRequest request) throws IOException {
         this.socket = socket;
         socket.connect(agent, TIMEOUT_MILLIS);
@@ -34,7 +36,8 @@ final class NodeLogConnection {
         socket.getOutputStream().write(cipher.seal(request.bytes()));
     }
 
-    /// Returns whether [#next] has something to read.
+    /// Waits up to a timeout for data or for the end of the connection. Returns whether [#next]
+    /// should be called now.
     boolean awaitFrame(Duration timeout) throws IOException {
         socket.setSoTimeout((int) timeout.toMillis());
         try {

@@ -87,7 +87,8 @@ public final class PodLogs {
         }
     }
 
-    /// Ends when the user loses the permission.
+    /// Copies the log from the agent to the client. It checks the user's permission repeatedly, and
+    /// aborts if the permission is lost.
     private void copy(NodeLogConnection connection, KubernetesCall call, AccessRequest access) throws IOException {
         HttpStream stream =
                 call.flag("follow") ? call.follow("text/plain", false, HttpStream::end) : call.stream("text/plain");

@@ -26,7 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Sends lists and watches. Both read on only when the client has taken what was sent.
+/// Sends the responses of lists and watches. Both apply backpressure: they read more only after the
+/// client has accepted what was sent.
 public final class CollectionReads {
     @Limit(
             of = "time of a Kubernetes watch",
@@ -121,7 +122,7 @@ public final class CollectionReads {
         return ("],\"metadata\":" + metadata + "}\n").getBytes(UTF_8);
     }
 
-    /// One watch, on the thread of its request.
+    /// Streams one watch to its client, on the thread of its request.
     private final class OpenWatch {
         private final KubernetesCall call;
         private final AccessRequest access;
@@ -177,7 +178,8 @@ public final class CollectionReads {
             }
         }
 
-        /// The client's next watch begins there. Changes that are not sent yet come before it.
+        /// Sends the pending events and a final bookmark, from which the client's next watch can
+        /// resume. It gives up after half a second.
         private void sendLastBookmark(CompletableFuture<List<ObjectWatch.Event>> pending) throws InterruptedException {
             long endNanos = System.nanoTime() + LAST_BOOKMARK_NANOS;
             CompletableFuture<List<ObjectWatch.Event>> next = pending;
@@ -195,7 +197,9 @@ public final class CollectionReads {
             return next;
         }
 
-        /// Returns the events to wait for. The permission is checked after the events were read.
+        /// Sends the events if they have arrived, and returns the future to wait for next. The
+        /// permission is checked after the events were read, so that no event from after a
+        /// revocation is sent.
         private CompletableFuture<List<ObjectWatch.Event>> sendIfDone(CompletableFuture<List<ObjectWatch.Event>> next) {
             boolean isDone = next.isDone();
             authorization.require(call.currentUser(), access);
@@ -211,7 +215,9 @@ public final class CollectionReads {
             return ask();
         }
 
-        /// A member that is cut off receives no changes, so its clients must go to another one.
+        /// Returns false once this member has had no leader for three election timeouts. A member
+        /// that is cut off receives no changes, so its watches end, and their clients move to
+        /// another member.
         private boolean hasLeader() {
             var status = member.status();
             if (status.leaderId() != 0) {

@@ -6,7 +6,8 @@ import io.althing.feature.kubernetes.api.ObjectWatch;
 import io.althing.feature.kubernetes.resource.Resource;
 import java.util.concurrent.CompletableFuture;
 
-/// The objects of one kind, as lists and watches need them.
+/// Provides the lists and watches of one kind, either from the store or from another source such as
+/// locks.
 public interface ObjectSource {
     Resource resource();
 

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Writes objects in the form that a client has asked for: as they are, as rows of a table, or only
-/// their metadata. One for each request.
+/// Renders objects in the format that a client has requested: unchanged, as rows of a table, or as
+/// metadata only. Create one instance for each request.
 public final class ObjectView {
     private static final String TABLE = "Table";
     private static final String METADATA = "PartialObjectMetadata";
@@ -31,7 +31,8 @@ public final class ObjectView {
     private final InstantSource clock;
     private boolean hasSentColumns;
 
-    /// @param isOfKind false for a subresource of another kind, which has no table
+    /// @param isOfKind whether the response has the resource's own kind; false for a subresource
+    ///     such as `scale`, which has no table format
     public ObjectView(KubernetesCall call, Resource resource, boolean isOfKind, InstantSource clock) {
         this.resource = resource;
         this.clock = clock;
@@ -50,7 +51,8 @@ public final class ObjectView {
         return format.as().equals(TABLE);
     }
 
-    /// Returns a response, or the object of an event. Only the first table of a watch has columns.
+    /// Renders a single object, for a response or for a watch event. In a watch, only the first
+    /// table contains the column definitions.
     public ObjectNode one(ObjectNode object) {
         if (!isTable()) {
             return format.as().isEmpty() ? object : metadata(object);
@@ -73,7 +75,7 @@ public final class ObjectView {
         return ObjectJson.bytes(one(object));
     }
 
-    /// Returns a list up to its first item.
+    /// Returns the beginning of a list's JSON, up to the place of its first item.
     byte[] listStart() {
         String head = head().toString();
         return (head.substring(0, head.length() - 1) + (isTable() ? ",\"rows\":[" : ",\"items\":[")).getBytes(UTF_8);

@@ -18,16 +18,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// One request that creates, changes or deletes.
+/// Handles one HTTP request that creates, updates, patches or deletes objects.
 final class ObjectWrites {
-    /// The memory for objects whose size a request does not tell.
+    /// The memory that is charged to a request whose objects have a size that is not known in
+    /// advance.
     static final int UNKNOWN_OBJECTS_BYTES = 8 << 20;
 
     private static final int MANAGER_LENGTH_MAX = 128;
     private static final String PATCH_TYPES =
             "application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml";
 
-    /// Kubernetes responds to their deletion with the object, and typed clients expect that.
+    /// The resources for which a deletion returns the object instead of a `Status`. Kubernetes does
+    /// so, and typed clients expect it.
     private static final Set<String> RETURNED_AT_DELETION = Set.of(
             "pods",
             "podtemplates",
@@ -155,7 +157,8 @@ final class ObjectWrites {
         call.respond(written.isCreated() ? 201 : 200, view.format(), view.one(written.object()));
     }
 
-    /// Returns the body with the namespace and the name of the path, which are what was authorised.
+    /// Parses the body, and ensures that it has the namespace and the name of the path, because the
+    /// path is what was authorized.
     private ObjectNode object() {
         ObjectNode object = bodies.object(call, duplicates::add);
         if (!object.hasNonNull("metadata")) {
@@ -180,7 +183,8 @@ final class ObjectWrites {
         return object;
     }
 
-    /// The query counts for what the body leaves out.
+    /// Returns the `DeleteOptions` from the body. Query parameters fill in the options that the
+    /// body lacks.
     private ObjectNode deleteOptions() {
         ObjectNode options = bodies.object(call, _ -> {});
         if (!options.hasNonNull("propagationPolicy")
@@ -206,7 +210,8 @@ final class ObjectWrites {
                 "", manager("DeleteOptions"), WriteOptions.FieldValidation.IGNORE, isDryRun, false, call::warn);
     }
 
-    /// Call it after the body was read.
+    /// Returns the write options from the query parameters. Call it after parsing the body, because
+    /// it also reports the body's duplicate fields.
     private WriteOptions options(String kind) {
         String value = call.parameter("fieldValidation");
         var validation = switch (value) {

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
-/// Authorises a request about a resource, and passes it to its verb.
+/// Authorizes a request for a resource, and dispatches it to the handler for its verb.
 public final class ResourceRoutes {
     private static final Set<String> INTERACTIVE = Set.of("exec", "attach", "portforward", "proxy");
     private static final Pattern ONE_NAME = Pattern.compile("(?:^|,)metadata\\.name==?([^,\\\\=/]+)(?:,|$)");
@@ -88,7 +88,8 @@ public final class ResourceRoutes {
         AccessRequest access = accessOf(call, path);
         users.require(call, access);
         if (path.subresource().equals("restore")) {
-            // The response has an object that the request does not have.
+            // A restore also needs the permission to read, because its response contains an object that the client
+            // did not send.
             users.require(
                     call,
                     new AccessRequest("get", access.group(), access.plural(), "", access.namespace(), access.name()));
@@ -143,7 +144,7 @@ public final class ResourceRoutes {
         }
     }
 
-    /// Returns the memory for the trees of the stored objects that a request reads.
+    /// Estimates the memory for the parsed trees of the stored objects that a request reads.
     private long memoryOf(Resource resource, ResourcePath path, String verb) {
         if (verb.equals("deletecollection") || Set.of("history", "restore").contains(path.subresource())) {
             return ObjectWrites.UNKNOWN_OBJECTS_BYTES;
@@ -154,7 +155,8 @@ public final class ResourceRoutes {
                         * apis.memoryOf(resource.storedType(), path.namespace(), path.name());
     }
 
-    /// The audit log records the writes that change rules, such as those of roles.
+    /// Returns the user with the origin of the request attached. The audit log needs the origin for
+    /// writes that change rules, such as writes of roles.
     private UserInfo withOrigin(KubernetesCall call) {
         UserInfo user = call.user();
         Member member = context.member();
@@ -190,7 +192,9 @@ public final class ResourceRoutes {
         };
     }
 
-    /// A kind without namespaces must not be reached through one: bindings in it would apply.
+    /// Checks that the path and the verb fit the resource. In particular, a cluster-scoped kind
+    /// must not be reached through a namespace, because the bindings of that namespace would then
+    /// apply.
     private static void check(ResourcePath path, ApiResource type, String verb, List<String> verbs) {
         boolean hasNamespace = !path.namespace().isEmpty();
         if (verbs.isEmpty()

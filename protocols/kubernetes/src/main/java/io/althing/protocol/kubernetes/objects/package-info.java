@@ -1,4 +1,4 @@
-/// The verbs on objects.
+/// Handles the HTTP requests that get, list, watch, create, update, patch and delete objects.
 @NullMarked
 package io.althing.protocol.kubernetes.objects;
 

@@ -13,7 +13,8 @@ import java.util.List;
 public final class AutoscalerViews {
     private static final String TARGET = "targetCPUUtilizationPercentage";
 
-    /// Holds the fields of the spec that version 1 lacks, so that an update through it does not lose them.
+    /// The annotation that holds the spec fields which `autoscaling/v1` lacks, so that an update
+    /// through that version does not lose them.
     private static final String REST = "althing.io/autoscaling-v2";
 
     private AutoscalerViews() {}
@@ -28,7 +29,7 @@ public final class AutoscalerViews {
         return metric;
     }
 
-    /// Changes the object.
+    /// Converts an object from `autoscaling/v2` to `autoscaling/v1`, in place.
     public static void toVersion1(ObjectNode object) {
         ObjectNode spec = object.withObjectProperty("spec");
         ObjectNode rest = ObjectJson.object();
@@ -51,14 +52,14 @@ public final class AutoscalerViews {
                 0L);
     }
 
-    /// Changes the object.
+    /// Converts an object from `autoscaling/v1` to `autoscaling/v2`, in place.
     public static void toVersion2(ObjectNode object) {
         ObjectNode spec = object.withObjectProperty("spec");
         String rest = Metadata.annotation(object, REST);
         if (!rest.isEmpty()) {
             ObjectNode fields = ObjectJson.object();
             fields.set("spec", ObjectJson.parseObject(rest.getBytes(StandardCharsets.UTF_8)));
-            // The annotation is a client's text.
+            // A client can write the annotation, so check its content against the schema.
             JsonNode checked = TypeSchema.published("autoscaling/v2", "HorizontalPodAutoscaler")
                     .decode(fields, _ -> {})
                     .path("spec");

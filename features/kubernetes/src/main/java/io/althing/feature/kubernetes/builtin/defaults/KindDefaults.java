@@ -16,8 +16,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 
-/// Sets the defaults of a built-in object: those that its schema declares, the constant ones of `defaults.json`, and
-/// those that depend on other fields.
+/// Sets the defaults of a built-in object. They have three sources: the schema, the constants in
+/// `defaults.json`, and code for the defaults that depend on other fields.
 public final class KindDefaults {
     private static final JsonNode CONSTANTS = readConstants();
 
@@ -107,9 +107,9 @@ public final class KindDefaults {
         }
     }
 
-    /// Sets a field that is not set.
+    /// Sets a field, unless it already has a value.
     ///
-    /// @param value a node, which is copied, or a plain value
+    /// @param value a JSON node, which is copied, or a plain Java value
     public static void fill(ObjectNode node, String field, Object value) {
         if (!ObjectField.isSet(node.path(field)) && !(value instanceof MissingNode)) {
             node.set(
@@ -122,7 +122,7 @@ public final class KindDefaults {
         }
     }
 
-    /// Adds the entries whose keys a map does not have.
+    /// Copies entries into the map in a field, without overwriting existing keys.
     static void fillMap(ObjectNode node, String field, JsonNode entries) {
         entries.properties()
                 .forEach(each -> node.withObjectProperty(field).putIfAbsent(each.getKey(), each.getValue()));

@@ -10,7 +10,7 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import java.util.List;
 
-/// The defaults of pods and of their owners that depend on other fields.
+/// Sets those defaults of pods and workloads that depend on other fields.
 final class WorkloadDefaults {
     private WorkloadDefaults() {}
 
@@ -49,7 +49,8 @@ final class WorkloadDefaults {
                     node.put("type", "RollingUpdate").withObjectProperty("rollingUpdate");
                 }
             }
-            // Not at the JobSpec: the template in a CronJob stays as it was written.
+            // Apply these to the Job and not to every JobSpec, because the job template of a CronJob must stay as
+            // it was written.
             case "batch.Job" -> {
                 job(node.withObjectProperty("spec"));
                 takeLabelsOfTemplate(node);

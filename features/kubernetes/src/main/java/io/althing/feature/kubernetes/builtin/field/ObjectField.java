@@ -12,10 +12,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A place in an object, present or not, with its path and its value before the write. Its checks add to one list of
-/// errors.
+/// A cursor to one field of an object, for validation. It knows the field's path, its new value and
+/// its old value; the field need not exist. The checks of all cursors of one object add to a shared
+/// list of errors.
 public final class ObjectField {
-    /// More causes help no reader, and a small body could make many of them.
+    /// The limit for collected errors. More would help no reader, and a small body could cause very
+    /// many.
     private static final int ERRORS_MAX = 500;
 
     private final @Nullable ObjectField parent;
@@ -33,7 +35,9 @@ public final class ObjectField {
         this.errors = errors;
     }
 
-    /// @param old null for a creation
+    /// Returns the cursor to the root of an object.
+    ///
+    /// @param old the object before the write; null for a creation
     public static ObjectField root(JsonNode object, @Nullable JsonNode old) {
         return new ObjectField(null, "", object, old == null ? MissingNode.getInstance() : old, new ArrayList<>());
     }
@@ -42,7 +46,7 @@ public final class ObjectField {
         return new ObjectField(this, name, node.path(name), old.path(name), errors);
     }
 
-    /// Returns a value of a map.
+    /// Returns the cursor to an entry of a map. Its path ends in `[key]`.
     public ObjectField key(String key) {
         return new ObjectField(this, "[" + key + "]", node.path(key), old.path(key), errors);
     }
@@ -128,7 +132,7 @@ public final class ObjectField {
         add(FieldError.required(path(), detail));
     }
 
-    /// Returns whether the field is set, which it must be.
+    /// Adds an error if the field is not set. Returns whether it is set.
     public boolean require() {
         if (!isSet()) {
             missing("");
@@ -203,7 +207,8 @@ public final class ObjectField {
         }
     }
 
-    /// Checks that the text is not among those seen, and adds it.
+    /// Adds an error if the field's text is already in `seen`, and otherwise adds the text to
+    /// `seen`.
     public void unique(Set<String> seen) {
         if (isSet() && !seen.add(text())) {
             add(FieldError.duplicate(path(), text()));

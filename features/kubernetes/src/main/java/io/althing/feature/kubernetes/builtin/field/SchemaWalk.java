@@ -9,11 +9,13 @@ import java.util.function.Predicate;
 public final class SchemaWalk {
     private SchemaWalk() {}
 
-    /// What to do with one part. It may add fields, which are then visited.
+    /// Visits one part of an object. It may add fields to the part, which the walk then visits too.
     public interface Visitor {
-        /// Returns which of the part's fields the walk enters.
+        /// Visits a part, and returns a predicate that selects the fields into which the walk
+        /// descends.
         ///
-        /// @param definition `Container` in the core group, and like `apps.DeploymentSpec` in the others
+        /// @param definition the short name of the part's type, such as `Container` in the core
+        ///     group and `apps.DeploymentSpec` in other groups
         Predicate<String> visit(String definition, TypeSchema schema, ObjectField part);
     }
 
@@ -33,7 +35,8 @@ public final class SchemaWalk {
         }
     }
 
-    /// Shortens a name such as `io.k8s.api.apps.v1.DeploymentSpec`.
+    /// Shortens a name such as `io.k8s.api.apps.v1.DeploymentSpec` to `apps.DeploymentSpec`. The
+    /// core group gets no prefix.
     private static String shortName(String name) {
         int type = name.lastIndexOf('.');
         int version = name.lastIndexOf('.', type - 1);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// The forms in which cells show times, lists and selectors.
+/// Formats times, lists and selectors for the table cells of `kubectl get`.
 public final class CellTexts {
     static final String NONE = "<none>";
     static final String UNSET = "<unset>";
@@ -22,7 +22,7 @@ public final class CellTexts {
         return time.isTextual() ? duration(nowMillis - Timestamps.millis(time)) : UNKNOWN;
     }
 
-    /// Returns two or three significant digits, such as `5m30s` or `47h`.
+    /// Formats a duration with two or three significant digits, such as `5m30s` or `47h`.
     public static String duration(long millis) {
         long seconds = millis / 1000;
         long minutes = seconds / 60;
@@ -52,7 +52,8 @@ public final class CellTexts {
         return stream(list).map(text).collect(Collectors.joining(","));
     }
 
-    /// Shows the first three, and how many more there are.
+    /// Joins the first three items and appends the number of further items. Returns `absent` for an
+    /// empty list.
     static String some(List<String> all, String absent) {
         return all.size() > 3
                 ? String.join(",", all.subList(0, 3)) + " + " + (all.size() - 3) + " more..."
@@ -67,7 +68,7 @@ public final class CellTexts {
         return or(LabelSelector.of(selector).toString(), NONE);
     }
 
-    /// Returns the condition of an object's status; a missing node if it has none of this type.
+    /// Returns the status condition of the given type, or a missing node if the object has none.
     static JsonNode condition(JsonNode object, String type) {
         return stream(object.at("/status/conditions"))
                 .filter(each -> each.path("type").asText().equals(type))

@@ -7,9 +7,10 @@ import io.althing.feature.kubernetes.resource.Resource.Column;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// A column, and how its cell follows from an object and the time.
+/// A column of `kubectl get`, with the function that computes its cell.
 ///
-/// @param cell returns a text, a `Long` or a `Boolean`
+/// @param cell takes the object and the current time in milliseconds, and returns a `String`, a
+///     `Long` or a `Boolean`
 public record KindColumn(Column definition, BiFunction<JsonNode, Long, Object> cell) {
     static final KindColumn NAME =
             new KindColumn(new Column("Name", "string", "name", "Name", 0), (object, _) -> Metadata.name(object));
@@ -32,7 +33,9 @@ public record KindColumn(Column definition, BiFunction<JsonNode, Long, Object> c
         return timed(name, (object, _) -> cell.apply(object));
     }
 
-    /// @param absent is shown for an absent or empty field
+    /// Returns a column that shows the text of a field.
+    ///
+    /// @param absent the text to show if the field is absent or empty
     static KindColumn text(String name, String pointer, String absent) {
         return column(name, object -> CellTexts.or(object.at(pointer).asText(""), absent));
     }
@@ -56,7 +59,7 @@ public record KindColumn(Column definition, BiFunction<JsonNode, Long, Object> c
                 cell);
     }
 
-    /// Returns this column for `-o wide`.
+    /// Returns a copy of this column that is shown only with `-o wide`.
     KindColumn wide() {
         return new KindColumn(
                 new Column(definition.name(), definition.type(), definition.format(), definition.description(), 1),

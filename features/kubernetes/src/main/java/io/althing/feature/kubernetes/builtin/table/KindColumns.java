@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The columns of each built-in kind.
+/// Defines the columns of `kubectl get` for each built-in kind.
 public final class KindColumns {
     private static final List<KindColumn> PLAIN =
             List.of(NAME, text("Created At", "/metadata/creationTimestamp", "").typed("date"));

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The columns of Services, their endpoints, and the kinds that route to them.
+/// Defines the columns of `kubectl get` for Services, endpoints, Ingresses and NetworkPolicies.
 final class NetworkColumns {
     private NetworkColumns() {}
 

@@ -10,12 +10,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Sums up the states of a pod's containers, as the columns `READY`, `STATUS` and `RESTARTS` show them.
+/// Summarizes the states of a pod's containers for the columns `READY`, `STATUS` and `RESTARTS`.
 final class PodRow {
     private final JsonNode pod;
     private final Set<String> sidecars = new HashSet<>();
 
-    /// The containers whose restarts count: the init containers first, later those that keep running.
+    /// The container statuses whose restarts are counted: the init containers while the pod
+    /// initializes, and afterwards the sidecars and main containers.
     private final List<JsonNode> counted = new ArrayList<>();
 
     private int ready;
@@ -43,7 +44,8 @@ final class PodRow {
         }
     }
 
-    /// Returns whether all have ended well, or run as sidecars.
+    /// Reads the statuses of the init containers. Returns whether each has succeeded or is a
+    /// started sidecar.
     private boolean readInitContainers() {
         for (JsonNode each : pod.at("/status/initContainerStatuses")) {
             counted.add(each);

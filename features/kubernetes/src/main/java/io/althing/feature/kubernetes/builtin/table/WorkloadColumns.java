@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The columns of pods and of the kinds that make pods.
+/// Defines the columns of `kubectl get` for pods and for workloads such as Deployments and Jobs.
 final class WorkloadColumns {
     private static final String TEMPLATE = "/spec/template";
 

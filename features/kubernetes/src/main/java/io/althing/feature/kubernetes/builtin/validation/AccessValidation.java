@@ -4,7 +4,7 @@ import io.althing.feature.kubernetes.builtin.field.ObjectField;
 import io.althing.feature.kubernetes.object.NameFormat;
 import java.util.stream.Stream;
 
-/// The rules for roles and their bindings.
+/// Validates RBAC roles and their bindings.
 final class AccessValidation {
     private static final String GROUP = "rbac.authorization.k8s.io";
 

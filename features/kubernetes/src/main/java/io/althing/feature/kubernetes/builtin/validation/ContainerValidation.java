@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The rules for a container and its parts.
+/// Validates a container and its parts, such as ports, variables and probes.
 final class ContainerValidation {
     private static final List<String> HANDLERS = List.of("exec", "httpGet", "tcpSocket", "grpc", "sleep");
     private static final String[] POD_FIELDS = {

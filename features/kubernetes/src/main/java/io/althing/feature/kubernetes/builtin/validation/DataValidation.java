@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The rules for kinds that hold data: ConfigMaps, Secrets, Leases, Events and classes.
+/// Validates the kinds that hold data: ConfigMaps, Secrets, Leases, Events and PriorityClasses.
 final class DataValidation {
     private static final int DATA_BYTES_MAX = 1 << 20;
     private static final String FROZEN = "field is immutable when `immutable` is set";
@@ -74,7 +74,7 @@ final class DataValidation {
         frozen(map);
     }
 
-    /// No error shows a value.
+    /// Validates a Secret. The errors must never contain a secret value.
     private static void secret(ObjectField secret) {
         ObjectField data = secret.get("data");
         if (checkKeys(data, true) > DATA_BYTES_MAX) {
@@ -97,7 +97,7 @@ final class DataValidation {
         frozen(secret);
     }
 
-    /// Returns the bytes of all values.
+    /// Validates the keys of a data map, and returns the total size of its values in bytes.
     private static long checkKeys(ObjectField data, boolean isBase64) {
         long bytes = 0;
         for (String key : data.names()) {

@@ -12,15 +12,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Warns of what Althing stores and does not act on. It lists what has an effect, so that a field that a later version
-/// of Kubernetes adds gets its warning without a change here.
+/// Creates warnings for the kinds and fields that Althing stores but does not act on. The tables
+/// list what does have an effect, so a field that a later version of Kubernetes adds gets a warning
+/// without a change here.
 public final class IgnoredFields {
     private static final int WARNINGS_MAX = 20;
     private static final String NO_EFFECT = "is stored, but Althing does not act on it";
     private static final String NOT_ENFORCED = "Althing's nodes cannot enforce ";
     private static final String NOT_RUN = ", and run the pods only if the agent has --ignore-protections";
 
-    /// The kinds that have their effect, and those that only hold data in Kubernetes, too.
+    /// The kinds that cause no general warning: Althing acts on them, or they only hold data in
+    /// Kubernetes too.
     private static final Set<String> KINDS = Set.of(
             "Namespace",
             "ConfigMap",
@@ -51,7 +53,8 @@ public final class IgnoredFields {
             "PriorityClass",
             "PodDisruptionBudget");
 
-    /// A node does not run a pod that sets one of these, by definition. A warning says so in advance.
+    /// The fields that a node cannot enforce, grouped by schema definition. A node refuses to run a
+    /// pod that sets one of them, and the warning announces that.
     private static final Map<String, Set<String>> REFUSED_BY_NODES = Map.ofEntries(
             fields("PodSpec", "hostUsers runtimeClassName"),
             fields("PodSecurityContext", "seccompProfile appArmorProfile seLinuxOptions sysctls"),
@@ -60,7 +63,8 @@ public final class IgnoredFields {
             fields("EmptyDirVolumeSource", "medium sizeLimit"),
             fields("ContainerPort", "hostIP"));
 
-    /// The fields with an effect, by definition. All fields of other definitions have one.
+    /// The fields that Althing acts on, grouped by schema definition. In a definition that is not
+    /// listed, all fields have an effect.
     private static final Map<String, Set<String>> ACTED_ON = Map.ofEntries(
             fields(
                     "PodSpec",
@@ -106,7 +110,8 @@ public final class IgnoredFields {
                             + "backoffLimit activeDeadlineSeconds ttlSecondsAfterFinished podFailurePolicy "
                             + "podReplacementPolicy managedBy"));
 
-    /// The values that the server fills in, or that ask for what happens anyway, as JSON.
+    /// The values that need no warning, as JSON by field name. The server fills them in, or they
+    /// ask for what happens anyway.
     private static final Map<String, Set<String>> HARMLESS = Map.ofEntries(
             fields("serviceAccountName", "\"default\""),
             fields("preemptionPolicy", "\"PreemptLowerPriority\" \"Never\""),
@@ -126,9 +131,10 @@ public final class IgnoredFields {
         return Map.entry(key, Set.of(words.split(" ", -1)));
     }
 
-    /// Returns the warnings for a write. An update gets them only for the fields that it changes.
+    /// Returns the warnings for a write. An update gets warnings only for the fields that it
+    /// changes.
     ///
-    /// @param old null for a creation
+    /// @param old the object before the write; null for a creation
     public static List<String> warnings(TypeSchema schema, JsonNode object, @Nullable JsonNode old) {
         String kind = object.path("kind").asText();
         ObjectField root = ObjectField.root(object, old);

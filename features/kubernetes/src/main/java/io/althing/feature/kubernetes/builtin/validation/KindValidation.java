@@ -12,19 +12,23 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Finds all that is wrong with a built-in object outside of its own `metadata` and its `status`.
+/// Validates a built-in object, except for its `metadata` and its `status`.
 ///
-/// The schemas give the required texts and the enumerations of all kinds. The other rules exist only in Kubernetes'
-/// code; they are here for the kinds that Althing acts on, and for pod templates and selectors wherever they are.
+/// Required strings and enumerations are checked for all kinds, from the schemas. All other rules
+/// exist only in the code of Kubernetes. They are implemented for the kinds that Althing acts on,
+/// and for pod templates and selectors in any kind.
 public final class KindValidation {
-    /// The schemas require these texts, and Kubernetes does not.
+    /// String fields that the published schemas mark as required, but that Kubernetes accepts as
+    /// empty.
     private static final Set<String> OPTIONAL =
             Set.of("HTTPHeader.value", "Sysctl.value", "GRPCAction.service", "networking.IngressPortStatus.protocol");
 
     private KindValidation() {}
 
-    /// @param object with its defaults
-    /// @param old null for a creation
+    /// Returns all validation errors of an object.
+    ///
+    /// @param object the new object, with its defaults
+    /// @param old the object before the write; null for a creation
     public static List<FieldError> errors(TypeSchema schema, JsonNode object, @Nullable JsonNode old) {
         ObjectField root = ObjectField.root(object, old);
         SchemaWalk.walk(schema, root, (definition, _, part) -> {

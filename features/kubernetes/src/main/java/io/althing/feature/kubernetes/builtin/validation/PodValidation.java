@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The rules for a pod, its volumes, and what an update may change.
+/// Validates a pod and its volumes, and restricts which fields an update may change.
 final class PodValidation {
     private static final List<String> CONTAINER_LISTS = List.of("containers", "initContainers");
 
@@ -167,7 +167,10 @@ final class PodValidation {
                 .collect(Collectors.toSet());
     }
 
-    /// @param isGated whether the pod has not reached the scheduler, so that its choice of nodes may still change
+    /// Returns a copy of a pod spec without the fields that an update may change.
+    ///
+    /// @param isGated whether the pod still has scheduling gates; its node selector and node
+    ///     affinity may then change too
     private static JsonNode fixedPart(JsonNode spec, boolean isGated) {
         ObjectNode fixed =
                 spec.<ObjectNode>deepCopy().remove(List.of("activeDeadlineSeconds", "tolerations", "schedulingGates"));
@@ -179,7 +182,7 @@ final class PodValidation {
         return fixed;
     }
 
-    /// Checks that only one of the fields is present.
+    /// Adds an error for each of the present fields after the first, because only one may be set.
     static void onlyOne(ObjectField part, List<String> present, String what) {
         present.stream().skip(1).forEach(each -> part.get(each).forbid("may not specify more than 1 " + what));
     }

@@ -8,9 +8,10 @@ import io.althing.store.data.Limit;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The rules for labels, selectors, and the constraints that the scheduler reads.
+/// Validates labels, selectors and scheduling constraints.
 final class SelectorValidation {
-    /// Controllers compare each selector of a namespace with each of its pods.
+    /// Selectors are limited, because controllers match each selector of a namespace against each
+    /// of its pods.
     @Limit(of = "labels and values in the selector of a Kubernetes object")
     private static final int TERMS_MAX = 500;
 

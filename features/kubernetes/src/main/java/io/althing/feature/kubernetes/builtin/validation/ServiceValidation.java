@@ -8,10 +8,11 @@ import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The rules for Services and their endpoints. Unlike Kubernetes, they allow loopback addresses: pods are processes of
-/// their node, and a cluster on one machine has no others.
+/// Validates Services and their endpoints. Unlike Kubernetes, it allows loopback addresses: pods
+/// are processes on their node, and a cluster on a single machine has no other addresses.
 final class ServiceValidation {
-    /// Controllers and nodes handle each port for each endpoint.
+    /// Ports are limited, because the work of controllers and nodes grows with ports times
+    /// endpoints.
     @Limit(of = "ports of a Kubernetes Service, and of its endpoints")
     private static final int PORTS_MAX = 250;
 
@@ -153,7 +154,7 @@ final class ServiceValidation {
 
     private static boolean isAddress(String text) {
         try {
-            // Java also reads forms such as `10.1`.
+            // Compare with the canonical form, because Java also accepts short forms such as `10.1`.
             return InetAddress.ofLiteral(text).getHostAddress().equals(text)
                     || (text.contains(":") && !text.contains("[") && !text.contains("%"));
         } catch (IllegalArgumentException e) {

@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The rules for the kinds that make pods from a template.
+/// Validates the workloads that create pods from a template, such as Deployments and Jobs.
 final class WorkloadValidation {
     private static final Pattern PERCENT = Pattern.compile("[0-9]{1,9}%");
 
-    /// The name of a CronJob's Job has 11 more characters, and must be a label's value.
+    /// The longest name of a CronJob. The names of its Jobs are 11 characters longer, and must fit
+    /// into a label value of 63 characters.
     private static final int CRON_JOB_NAME_MAX = 52;
 
     private WorkloadValidation() {}
@@ -87,7 +88,8 @@ final class WorkloadValidation {
         }
     }
 
-    /// Checks a number or a percentage, and returns its digits.
+    /// Validates a field that is a number or a percentage, and returns its numeric part; -1 if it
+    /// is malformed.
     private static long amount(ObjectField parent, String field) {
         ObjectField amount = parent.get(field);
         if (!amount.node().isTextual()) {
@@ -110,7 +112,7 @@ final class WorkloadValidation {
                 || spec.get("completions").number() != spec.get("parallelism").number()) {
             spec.immutable("completions");
         }
-        // A queueing system places a suspended Job by changing its template.
+        // A suspended Job may change its scheduling constraints, because queueing systems place it that way.
         ObjectField template = spec.get("template");
         if (template.isChanged()
                 && !(spec.get("suspend").old().asBoolean()

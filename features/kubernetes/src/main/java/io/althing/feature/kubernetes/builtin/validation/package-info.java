@@ -1,4 +1,5 @@
-/// What makes a built-in object invalid, in Kubernetes' words, and which fields have no effect here.
+/// Validates built-in objects, with the same error messages as Kubernetes, and warns about fields
+/// that have no effect in Althing.
 @NullMarked
 package io.althing.feature.kubernetes.builtin.validation;
 

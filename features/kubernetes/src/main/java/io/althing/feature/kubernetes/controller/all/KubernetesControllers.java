@@ -10,8 +10,8 @@ import io.althing.platform.controller.ControllerSpec;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the reconcilers at the leader, from the moment at which the cluster has an object. Until then
-/// none of their classes is loaded.
+/// Runs the reconcilers at the leader. They start only when the first Kubernetes object exists, so
+/// a cluster that does not use this API never loads their classes.
 public final class KubernetesControllers implements Controller {
     public static final ControllerSpec SPEC = new ControllerSpec(
             "kubernetes-reconcilers", ControllerSpec.Placement.LEADER_PROPOSING, KubernetesControllers::new);

@@ -1,4 +1,4 @@
-/// The list of all reconcilers, and the controller of the platform that runs them.
+/// Lists all reconcilers, and runs them as one controller of the platform.
 @NullMarked
 package io.althing.feature.kubernetes.controller.all;
 

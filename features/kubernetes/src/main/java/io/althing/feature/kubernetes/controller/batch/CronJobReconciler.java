@@ -22,8 +22,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Creates the Jobs of CronJobs. A Job is named after its minute, so no leader can create it a second time.
-/// Of the times that were missed, only the latest is made up for.
+/// Creates the Jobs of CronJobs. A Job's name contains its scheduled minute, so even a new leader
+/// cannot create it twice. If several scheduled times were missed, only the latest one is run.
 public final class CronJobReconciler implements ObjectReconciler {
     public static final ReconcilerSpec SPEC =
             new ReconcilerSpec("cronjob", List.of(CRON_JOBS, JOBS), CronJobReconciler::new);
@@ -61,7 +61,7 @@ public final class CronJobReconciler implements ObjectReconciler {
                 .filter(job -> scheduledMillis(job) > 0 && JobRun.ending(job).isMissingNode())
                 .toList();
         ObjectNode status = statusOf(cronJob, jobs, active);
-        // The status is first: it must have the time of a Job before that Job may be deleted.
+        // Write the status first. It must record a Job's scheduled time before that Job may be deleted.
         WritePlan plan = new WritePlan().status(CRON_JOBS, cronJob, status);
         removeHistory(plan, jobs, "Complete", spec.path("successfulJobsHistoryLimit"));
         removeHistory(plan, jobs, "Failed", spec.path("failedJobsHistoryLimit"));
@@ -99,7 +99,7 @@ public final class CronJobReconciler implements ObjectReconciler {
         return plan.create(JOBS, job).normal("SuccessfulCreate", "Created job " + Metadata.name(job));
     }
 
-    /// Returns 0 for a Job that a user has started.
+    /// Returns the time for which a Job was scheduled, or 0 for a Job that a user started by hand.
     private static long scheduledMillis(JsonNode job) {
         return Timestamps.millis(job.path("metadata").path("annotations").path(SCHEDULED));
     }

@@ -10,16 +10,18 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
 import java.util.List;
 
-/// The pods of a Job: how they are made, and what their end means.
+/// Builds the pods of a Job, and decides whether a pod has succeeded or failed.
 final class JobPods {
-    /// Keeps a pod until its Job has counted it.
+    /// The finalizer that keeps a pod until its Job has counted it.
     private static final String TRACKING = "batch.kubernetes.io/job-tracking";
 
     private static final String INDEX = "batch.kubernetes.io/job-completion-index";
 
     private JobPods() {}
 
-    /// @param index negative for a Job without indexes
+    /// Builds a new pod from the template of a Job.
+    ///
+    /// @param index the completion index; negative for a Job that is not indexed
     static ObjectNode create(JsonNode job, int index) {
         ObjectNode pod = PodCreator.fromTemplate(job, index < 0 ? "-" : "-" + index + "-");
         ObjectNode metadata = Metadata.of(pod);
@@ -42,7 +44,7 @@ final class JobPods {
         return pod;
     }
 
-    /// Returns -1 for a pod without an index.
+    /// Returns the completion index of a pod, or -1 if it has none.
     static int index(JsonNode pod) {
         return pod.path("metadata").path("annotations").path(INDEX).asInt(-1);
     }
@@ -63,14 +65,15 @@ final class JobPods {
         return PodFacts.phase(pod).equals("Succeeded");
     }
 
-    /// Returns whether a pod that is being deleted is replaced only when its processes have ended.
+    /// Returns whether the Job replaces a terminating pod only after the pod's processes have
+    /// ended.
     static boolean waitsForEnd(JsonNode job) {
         return job.path("spec").path("podReplacementPolicy").asText().equals("Failed")
                 || job.path("spec").hasNonNull("podFailurePolicy");
     }
 
     static boolean hasFailed(JsonNode job, JsonNode pod) {
-        // Without a grace period, no node will report its end any more.
+        // A pod that is deleted without a grace period counts as failed, because no node will report its end.
         boolean isGivenUp = Metadata.isDeleting(pod)
                 && (!waitsForEnd(job)
                         || pod.path("metadata")
@@ -80,7 +83,8 @@ final class JobPods {
         return PodFacts.phase(pod).equals("Failed") || isGivenUp && !hasSucceeded(pod);
     }
 
-    /// Returns when a pod has ended, as well as its status tells.
+    /// Returns the best estimate of the time at which a pod ended, from the timestamps in its
+    /// status.
     static long endMillis(JsonNode pod) {
         long millis = Math.max(
                 Metadata.creationMillis(pod),
@@ -92,11 +96,14 @@ final class JobPods {
         return millis;
     }
 
+    /// The decision of `podFailurePolicy` about a failed pod.
+    ///
     /// @param action `Count`, `Ignore` or `FailJob`
-    /// @param message what has matched
+    /// @param message describes the rule that matched; empty if none did
     record FailureVerdict(String action, String message) {}
 
-    /// Returns what the first matching rule of `podFailurePolicy` does about a failed pod.
+    /// Returns the verdict of the first rule of `podFailurePolicy` that matches a failed pod. If
+    /// none matches, the action is `Count`.
     static FailureVerdict judge(JsonNode job, JsonNode pod) {
         JsonNode rules = job.at("/spec/podFailurePolicy/rules");
         for (int i = 0; i < rules.size(); i++) {

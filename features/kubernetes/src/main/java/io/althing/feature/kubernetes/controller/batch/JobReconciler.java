@@ -54,7 +54,8 @@ public final class JobReconciler implements ObjectReconciler {
         return !Metadata.isDeleting(job) && JobRun.ending(job).isMissingNode();
     }
 
-    /// Returns whether a pod waits to be counted by a Job that will never do so.
+    /// Returns whether a pod still has the tracking finalizer although its Job is gone, finished or
+    /// being deleted, and so will never count it.
     private boolean isAbandoned(ObjectNode pod) {
         if (!JobPods.isTracked(pod)) {
             return false;

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Decides the next step of a Job that has not ended, from the Job and its pods.
+/// Computes the next step of an unfinished Job from the Job and its pods. The constructor does the
+/// work, and leaves the result in [#plan] and [#newPods].
 final class JobRun {
     private static final String FAILING = "FailureTarget";
     private static final String SUCCEEDING = "SuccessCriteriaMet";
@@ -29,7 +30,7 @@ final class JobRun {
 
     final WritePlan plan = new WritePlan();
 
-    /// The pods to create after the plan.
+    /// The pods to create after the plan has been executed.
     final List<ObjectNode> newPods = new ArrayList<>();
 
     private final ObjectNode job;
@@ -93,7 +94,8 @@ final class JobRun {
         return spec.path("suspend").asBoolean();
     }
 
-    /// The deadline counts from the last resumption.
+    /// Updates the condition `Suspended` and the start time. Resuming a Job resets its start time,
+    /// so its deadline counts from the last resumption.
     private void followSuspension() {
         boolean wasSuspended = StatusConditions.isTrue(status, "Suspended");
         if (isSuspended() != wasSuspended) {
@@ -123,7 +125,7 @@ final class JobRun {
             set(FAILING, "True", "BackoffLimitExceeded", "Job has reached the specified backoff limit");
         } else if (active.isEmpty()
                 && tally.succeeded >= spec.path("completions").asLong(1)) {
-            // Before the deadline, which may have passed while the cluster had no leader.
+            // Check for success before the deadline, which may have passed while the cluster had no leader.
             set(SUCCEEDING, "True", "CompletionsReached", "Reached expected number of succeeded pods");
         } else if (deadlineMillis <= nowMillis) {
             set(FAILING, "True", "DeadlineExceeded", "Job was active longer than specified deadline");
@@ -165,13 +167,14 @@ final class JobRun {
 
     private void adjustPods() {
         int parallelism = isSuspended() ? 0 : spec.path("parallelism").asInt();
-        // Without a number of completions, the first success tells that no work is left for new pods.
+        // If `completions` is not set, the first successful pod signals that no work is left, so no new pods are
+        // started.
         long left = spec.hasNonNull("completions")
                 ? spec.path("completions").asLong() - tally.succeeded
                 : tally.succeeded > 0 ? active.size() : parallelism;
         int missing = Math.clamp(left, 0, parallelism) - active.size();
         if (missing < 0) {
-            // A pod without the finalizer is deleted in the next step, and does not count as a failure.
+            // Remove only the finalizer here. The next step deletes such a pod, and does not count it as a failure.
             RemovalOrder.first(Math.min(-missing, PodCreator.PODS_MAX), active, this::isUseful)
                     .forEach(pod -> plan.update(PODS, JobPods.untracked(pod)));
             return;
@@ -198,7 +201,8 @@ final class JobRun {
                 || JobPods.index(pod) < spec.path("completions").asInt();
     }
 
-    /// Returns when pods may be created: the delay doubles with each failure since the last success.
+    /// Returns the earliest time at which new pods may be created. The back-off doubles with each
+    /// failure since the last success.
     private long retryMillis() {
         long successMillis = pods.stream()
                 .filter(JobPods::hasSucceeded)

@@ -14,26 +14,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Counts each ended pod of a Job exactly once, although the Job and the pod cannot be written together.
-/// The pod's `uid` first enters `uncountedTerminatedPods`; then the pod loses its finalizer; and then the
-/// `uid` is replaced by a count. A new leader can continue after each of these steps.
+/// Counts each finished pod of a Job exactly once, although the Job and the pod cannot be written
+/// atomically. It takes three steps, and a new leader can continue after any of them:
+///
+/// 1. The pod's `uid` is added to `uncountedTerminatedPods` in the Job's status.
+/// 2. The pod's tracking finalizer is removed.
+/// 3. The `uid` is removed from the list, and the count in the status is increased.
 final class JobTally {
-    /// Bounds the memory for a status that a client has written.
+    /// The limit for completion indexes. It bounds the memory that a status written by a client can
+    /// cause.
     private static final int INDEX_MAX = 1 << 24;
 
     private static final Pattern RANGE = Pattern.compile("(\\d{1,9})(?:-(\\d{1,9}))?");
 
-    /// The pods that may lose their finalizer once the status is written.
+    /// The finished pods whose finalizer may be removed once the status has been written.
     final List<ObjectNode> recorded = new ArrayList<>();
 
     final BitSet completedIndexes = new BitSet();
     final long succeeded;
     final long failed;
 
-    /// Why a rule of `podFailurePolicy` ends the Job; empty if none does.
+    /// The message of a `podFailurePolicy` rule that fails the whole Job; empty if no such rule has
+    /// matched.
     String fatalFailure = "";
 
-    /// Updates the counts in a status.
+    /// Counts the pods, and updates the given status in place.
     JobTally(JsonNode job, List<ObjectNode> pods, ObjectNode status) {
         int indexes = Math.min(INDEX_MAX, job.path("spec").path("completions").asInt());
         for (Matcher range = RANGE.matcher(status.path("completedIndexes").asText()); range.find(); ) {
@@ -81,7 +86,8 @@ final class JobTally {
         return job.path("spec").path("completionMode").asText().equals("Indexed");
     }
 
-    /// Counts the listed pods that have lost their finalizer, and returns the others.
+    /// Adds the pods in `uncountedTerminatedPods` whose finalizer is gone to the count in the
+    /// status. Returns the uids that must stay in the list.
     private static Set<String> settle(ObjectNode status, String outcome, Set<String> trackedUids) {
         Set<String> listed = new LinkedHashSet<>(
                 ObjectJson.texts(status.path("uncountedTerminatedPods").path(outcome)));
@@ -91,7 +97,7 @@ final class JobTally {
         return listed;
     }
 
-    /// Returns a text such as `0-3,5,7,8`.
+    /// Formats a set of indexes as a text such as `0-3,5,7,8`.
     private static String ranges(BitSet indexes) {
         List<String> ranges = new ArrayList<>();
         for (int first = indexes.nextSetBit(0); first >= 0; first = indexes.nextSetBit(indexes.nextClearBit(first))) {

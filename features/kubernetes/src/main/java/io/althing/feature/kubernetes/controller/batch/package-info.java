@@ -1,4 +1,4 @@
-/// Jobs and CronJobs.
+/// The controllers for Jobs and CronJobs.
 @NullMarked
 package io.althing.feature.kubernetes.controller.batch;
 

@@ -29,9 +29,11 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes objects whose owners are gone, and carries out the foreground and orphan policies of a deletion.
+/// Deletes objects whose owners are gone, and implements the propagation policies `Foreground` and
+/// `Orphan`.
 ///
-/// The cache has all kinds at one revision, so an owner that it lacks is really gone.
+/// The cache contains all kinds at one revision, so an owner that is missing from the cache is
+/// really gone.
 public final class GarbageCollector implements ObjectReconciler {
     public static final ReconcilerSpec SPEC = new ReconcilerSpec("garbage-collector", List.of(), GarbageCollector::new);
 
@@ -87,7 +89,8 @@ public final class GarbageCollector implements ObjectReconciler {
         return references(object).map(reference -> ownerOf(object, reference)).filter(Objects::nonNull);
     }
 
-    /// An owner in another namespace does not count, so that no tenant can hold up another one's deletions.
+    /// Returns the owner that a reference names, or null if it does not exist. An owner in another
+    /// namespace is ignored, so that one tenant cannot block the deletions of another.
     private @Nullable ObjectNode ownerOf(JsonNode object, JsonNode reference) {
         ObjectKey key = cache.keyOf(reference.path("uid").asText());
         return key != null && (key.namespace().isEmpty() || key.namespace().equals(Metadata.namespace(object)))
@@ -128,8 +131,8 @@ public final class GarbageCollector implements ObjectReconciler {
         return reference.path("blockOwnerDeletion").asBoolean();
     }
 
-    /// Returns the objects whose deletion waits for this one, at any distance. If it also waited for one
-    /// of them, that would be a cycle.
+    /// Returns the uids of all direct and indirect owners whose foreground deletion waits for this
+    /// object. The object must not wait for one of them in turn, because that would be a deadlock.
     private Set<String> waitingOwners(ObjectNode object) {
         Set<String> uids = new HashSet<>();
         Set<String> seen = new HashSet<>();
@@ -166,7 +169,8 @@ public final class GarbageCollector implements ObjectReconciler {
         } else if (isKept) {
             return release(object, leaving);
         }
-        // Without a policy, the finalizers that the object has decide. Those of a Job would orphan its pods.
+        // Always pass a policy, chosen by the object's finalizers. The default policy for a Job would orphan its
+        // pods.
         List<String> finalizers = Metadata.finalizers(object);
         boolean isForeground =
                 isAwaited && dependentsOf(key, object).findAny().isPresent() || finalizers.contains(FOREGROUND);
@@ -174,8 +178,9 @@ public final class GarbageCollector implements ObjectReconciler {
         return context.delete(context.typeOf(key), object, ObjectJson.object().put("propagationPolicy", policy));
     }
 
-    /// A reference to an unknown kind, or from outside of namespaces into one, is a mistake rather than a
-    /// sign that the object is not needed.
+    /// Returns whether a reference could name an owner at all. It cannot if the kind is unknown, or
+    /// if a cluster-scoped object names a namespaced owner. Such a reference is a mistake, so the
+    /// object is not deleted because of it.
     private boolean canExist(ObjectKey key, JsonNode object, JsonNode reference) {
         String apiVersion = reference.path("apiVersion").asText();
         String group = apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/')));

@@ -27,8 +27,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the contents of a namespace that is being deleted, says in its conditions what remains, and
-/// lets it go when it is empty. The store refuses new objects in such a namespace.
+/// Deletes all objects in a namespace that is being deleted. It reports the remaining objects in
+/// the namespace's conditions, and removes the finalizer when the namespace is empty. The store
+/// rejects new objects in such a namespace.
 public final class NamespaceCleaner implements ObjectReconciler {
     public static final ReconcilerSpec SPEC =
             new ReconcilerSpec("namespace", List.of(NAMESPACES), NamespaceCleaner::new);
@@ -74,7 +75,7 @@ public final class NamespaceCleaner implements ObjectReconciler {
                     each -> each.asText().equals(FINALIZER));
             return context.api().update(NAMESPACES, finalized, context.options().of("finalize"));
         }
-        // A random choice, so that objects whose deletion is refused do not hold up the others.
+        // Choose at random, so that objects whose deletion is rejected cannot block the others.
         List<ObjectKey> shuffled = new ArrayList<>(contents);
         Collections.shuffle(shuffled, context.platform().random());
         var deletions = shuffled.stream()
@@ -103,7 +104,9 @@ public final class NamespaceCleaner implements ObjectReconciler {
                                 context.options()));
     }
 
-    /// @param refusal why an object could not be deleted; empty if all could
+    /// Writes the conditions that show what remains in the namespace.
+    ///
+    /// @param refusal the reason why a deletion was rejected; empty if none was
     private CompletableFuture<?> report(ObjectKey key, ObjectNode namespace, String refusal) {
         Map<String, Integer> resources = new TreeMap<>();
         Map<String, Integer> finalizers = new TreeMap<>();

@@ -67,7 +67,8 @@ public final class NamespaceDefaults implements ObjectReconciler {
     private CompletableFuture<ObjectApi.Written> publish(ObjectKey key, String pem, boolean isAbsent) {
         ObjectNode map = CONFIG_MAPS.newObject(key.namespace(), ROOT_CERTIFICATE);
         map.putObject("data").put("ca.crt", pem);
-        // The cache does not have the data. A patch that changes nothing is not written.
+        // Always patch, because the cache does not keep the data of ConfigMaps. A patch that changes nothing causes
+        // no write.
         return isAbsent
                 ? context.api().create(CONFIG_MAPS, map, context.options())
                 : context.api()

@@ -1,4 +1,5 @@
-/// The life of namespaces, and the deletion of objects whose owners are gone.
+/// The controllers that set up new namespaces, empty deleted namespaces, and garbage-collect
+/// objects whose owners are gone.
 @NullMarked
 package io.althing.feature.kubernetes.controller.cleanup;
 

@@ -12,13 +12,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The endpoints of a Service, in groups with the same ports. Pods can differ in the number of a named
-/// port, and in the ports that their nodes have assigned.
+/// Collects the endpoints of a Service, grouped by their ports. The pods of one Service can have
+/// different ports: a named port can have a different number in each pod, and each node assigns its
+/// own ports.
 final class EndpointGroups {
+    /// What all endpoints of a group have in common.
+    ///
     /// @param addressType `IPv4` or `IPv6`
     record Shared(String addressType, ArrayNode ports) {}
 
-    /// The endpoints in the form of an EndpointSlice.
+    /// The endpoints of each group, in the JSON form that an EndpointSlice uses.
     final Map<Shared, List<ObjectNode>> groups = new LinkedHashMap<>();
 
     void addPod(JsonNode service, JsonNode pod) {
@@ -68,7 +71,8 @@ final class EndpointGroups {
         }
     }
 
-    /// Returns the fields that an endpoint has in both forms.
+    /// Returns a copy of the fields that an endpoint has both in an EndpointSlice and in an
+    /// Endpoints object.
     static ObjectNode identity(JsonNode endpoint) {
         return endpoint.<ObjectNode>deepCopy().retain("hostname", "nodeName", "targetRef");
     }
@@ -93,7 +97,8 @@ final class EndpointGroups {
         return port.path("protocol").asText("TCP");
     }
 
-    /// Returns 0 if the pod has no port of that name.
+    /// Resolves the `targetPort` of a Service port for a pod. Returns 0 if it is a name that the
+    /// pod does not declare.
     private static int targetPort(JsonNode port, JsonNode pod) {
         JsonNode target = port.path("targetPort");
         if (!target.isTextual()) {

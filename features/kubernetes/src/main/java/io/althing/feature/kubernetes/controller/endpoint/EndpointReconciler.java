@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the EndpointSlices and the Endpoints of each Service equal to the pods that it selects. For a
-/// Service without a selector, the slices follow the Endpoints that its user writes.
+/// Keeps the EndpointSlices and the Endpoints of each Service in sync with the pods that the
+/// Service selects. For a Service without a selector, the slices mirror the Endpoints object that
+/// the user writes.
 public final class EndpointReconciler implements ObjectReconciler {
     public static final ReconcilerSpec SPEC = new ReconcilerSpec(
             "endpoints", List.of(SERVICES, PODS, ENDPOINT_SLICES, ServiceEndpoints.ENDPOINTS), EndpointReconciler::new);

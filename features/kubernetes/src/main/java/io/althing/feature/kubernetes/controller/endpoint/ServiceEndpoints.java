@@ -28,7 +28,8 @@ final class ServiceEndpoints {
     private static final String MANAGER = "endpointslice-controller.k8s.io";
     private static final int SLICE_SIZE = 100;
 
-    /// Kubernetes cuts an Endpoints object at this size. The slices have all endpoints.
+    /// As in Kubernetes, an Endpoints object is truncated to this many addresses. The
+    /// EndpointSlices always contain all endpoints.
     private static final int ADDRESSES_MAX = 1_000;
 
     private static final String OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
@@ -66,7 +67,7 @@ final class ServiceEndpoints {
             }
         });
         if (slices.isEmpty() && hasSelector(service)) {
-            // An empty slice tells readers that the Service has no endpoints, and not that none are known yet.
+            // Write an empty slice, so that readers can distinguish "no endpoints" from "not known yet".
             ObjectNode slice = slice(service, new EndpointGroups.Shared("IPv4", ObjectJson.array()), 0, List.of());
             slices.put(Metadata.name(slice), slice);
         }
@@ -116,7 +117,8 @@ final class ServiceEndpoints {
         return object;
     }
 
-    /// The name follows from the ports, so that a repeated creation cannot add a second slice.
+    /// Builds an EndpointSlice. Its name is derived from the Service, the ports and the offset, so
+    /// a retried creation cannot add a duplicate.
     private static ObjectNode slice(
             ObjectNode service, EndpointGroups.Shared shared, int from, List<ObjectNode> members) {
         String name = Metadata.name(service);

@@ -1,4 +1,4 @@
-/// The EndpointSlices and Endpoints of Services.
+/// The controller that maintains the EndpointSlices and Endpoints of Services.
 @NullMarked
 package io.althing.feature.kubernetes.controller.endpoint;
 

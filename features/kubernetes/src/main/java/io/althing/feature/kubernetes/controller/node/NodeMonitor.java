@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// Declares a node unreachable when neither its Lease nor its status was renewed for its grace period,
-/// marks its pods as not ready, and keeps its taints in line with its conditions.
+/// Marks a node as unreachable when neither its Lease nor its status has been renewed within the
+/// grace period, and marks its pods as not ready. It also keeps the taints of each node in sync
+/// with the node's conditions.
 public final class NodeMonitor implements ObjectReconciler {
     public static final ReconcilerSpec SPEC =
             new ReconcilerSpec("node-lifecycle", List.of(NODES, LEASES, PODS), NodeMonitor::new);
@@ -82,7 +83,7 @@ public final class NodeMonitor implements ObjectReconciler {
         if (!tainted.equals(node)) {
             plan.update(NODES, tainted);
         }
-        // An agent that is back reports its pods itself, perhaps before it reports the node.
+        // Leave the pods alone once the agent is back: it may report its pods before it reports the node.
         if (isUnknown && (isSilent || !silence.wasHeard())) {
             for (ObjectNode pod : context.cache().podsOn(key.name())) {
                 if (PodFacts.isReady(pod)) {

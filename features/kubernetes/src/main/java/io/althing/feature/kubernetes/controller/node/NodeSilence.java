@@ -2,10 +2,11 @@ package io.althing.feature.kubernetes.controller.node;
 
 import java.util.concurrent.TimeUnit;
 
-/// How long one leader has heard nothing from a node. It counts only the time in which the leader was
-/// running, by its monotonic clock: a new leader begins at 0, and a pause counts as a short time.
+/// Measures how long the current leader has received no heartbeat from a node. It uses the
+/// monotonic clock, and counts only the time in which the leader was running. A new leader starts
+/// at 0, and a long pause of the leader counts as only two check intervals.
 final class NodeSilence {
-    /// How often the silence is measured within a grace period.
+    /// The number of checks within one grace period.
     private static final int CHECKS = 8;
 
     private long checkedNanos;
@@ -31,7 +32,8 @@ final class NodeSilence {
         return graceMillis / CHECKS;
     }
 
-    /// Must be called every [#checkMillis].
+    /// Adds the time since the last call, and returns whether the node has been silent for the
+    /// grace period. Call it at intervals of [#checkMillis].
     boolean exceeds(long graceMillis, long nowNanos) {
         long passedMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - checkedNanos);
         checkedNanos += TimeUnit.MILLISECONDS.toNanos(passedMillis);

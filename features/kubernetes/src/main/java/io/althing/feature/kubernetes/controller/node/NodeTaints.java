@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The taints that follow from the conditions of a node, and how long a pod tolerates taints.
+/// Derives the taints of a node from its conditions, and computes how long a pod tolerates them.
 final class NodeTaints {
     static final String UNREACHABLE = "node.kubernetes.io/unreachable";
     static final String NOT_READY = "node.kubernetes.io/not-ready";
@@ -30,7 +30,8 @@ final class NodeTaints {
                 .asText();
     }
 
-    /// Returns a copy of a node with the taints that its conditions call for, and a time in each taint that evicts.
+    /// Returns a copy of a node whose taints match its conditions. Each `NoExecute` taint also gets
+    /// a `timeAdded`.
     static ObjectNode updated(ObjectNode node, long nowMillis) {
         ObjectNode copy = node.deepCopy();
         ObjectNode spec = copy.withObjectProperty("spec");
@@ -74,9 +75,10 @@ final class NodeTaints {
         return taint.path("effect").asText().equals(NO_EXECUTE);
     }
 
-    /// Returns when a pod must leave its node; [Long#MAX_VALUE] for never.
+    /// Returns the time at which a pod must be evicted from its node; [Long#MAX_VALUE] for never.
     ///
-    /// @param failuresFromMillis the failure of a node counts from this time at the earliest
+    /// @param failuresFromMillis the earliest time from which the taints `unreachable` and
+    ///     `not-ready` count
     static long evictionMillis(JsonNode pod, JsonNode node, long failuresFromMillis, long nowMillis) {
         long dueMillis = Long.MAX_VALUE;
         for (JsonNode taint : node.path("spec").path("taints")) {
@@ -93,7 +95,8 @@ final class NodeTaints {
         return dueMillis;
     }
 
-    /// The first toleration that matches counts.
+    /// Returns how many seconds a pod tolerates a taint, according to the first matching
+    /// toleration; 0 if none matches.
     private static long toleratedSeconds(JsonNode pod, JsonNode taint) {
         for (JsonNode toleration : pod.path("spec").path("tolerations")) {
             if (Stream.of("key", "effect")

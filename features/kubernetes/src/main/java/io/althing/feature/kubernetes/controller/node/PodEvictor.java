@@ -24,10 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the pods that do not tolerate a taint of their node, and those whose node is gone.
+/// Deletes the pods that do not tolerate a taint of their node, and the pods whose node no longer
+/// exists.
 ///
-/// While no node is ready, the fault is more likely in the network or the cluster, and the pods have no
-/// place to go. So the failure of a node counts only from the time at which this leader knows a ready one.
+/// While no node at all is ready, the fault is more likely in the network or in the cluster, and
+/// evicted pods would have nowhere to go. So the failure of a node counts only from the time at
+/// which this leader sees at least one ready node.
 public final class PodEvictor implements ObjectReconciler {
     public static final ReconcilerSpec SPEC = new ReconcilerSpec("pod-eviction", List.of(NODES, PODS), PodEvictor::new);
 
@@ -36,7 +38,8 @@ public final class PodEvictor implements ObjectReconciler {
     private final ReconcilerContext context;
     private final Set<String> readyNodes = new HashSet<>();
 
-    /// When a pod was first seen without its node, which may be about to register again.
+    /// The time at which each pod was first seen without its Node. The pod is kept for a grace
+    /// period, because the node may register again.
     private final Map<ObjectKey, Long> strandedMillis = new HashMap<>();
 
     private long anyReadyMillis = Long.MAX_VALUE;
@@ -108,7 +111,7 @@ public final class PodEvictor implements ObjectReconciler {
                         pod, "TaintManagerEviction", "Marking for deletion Pod " + key.namespace() + "/" + key.name()));
     }
 
-    /// Deletes a pod whose end no node will confirm.
+    /// Force-deletes a pod whose termination no node will ever confirm.
     private CompletableFuture<?> giveUp(ObjectNode pod, String message) {
         return disrupt(
                 pod,

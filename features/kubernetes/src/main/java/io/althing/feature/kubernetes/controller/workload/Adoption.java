@@ -13,13 +13,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the objects that a controller owns equal to those that its selector matches.
+/// Adopts and releases objects, so that a controller such as a ReplicaSet owns the objects that its
+/// selector matches.
 final class Adoption {
     private static final int CHANGES_MAX = 100;
 
     private Adoption() {}
 
-    /// Adopts the objects of a kind that match and have no controller, and releases those that match no more.
+    /// Returns the writes that adopt the matching objects without a controller, and that release
+    /// the owned objects which no longer match.
     static WritePlan plan(ObjectCache cache, ObjectNode owner, ApiResource type) {
         var plan = new WritePlan();
         if (Metadata.isDeleting(owner)) {
@@ -38,7 +40,8 @@ final class Adoption {
         return plan;
     }
 
-    /// Enqueues the controller of a changed object, or those that could adopt it.
+    /// Enqueues the controller of a changed object. If the object has none, enqueues each
+    /// controller that could adopt it.
     static void enqueueOwners(
             ReconcilerContext context, ApiResource ownerType, @Nullable ObjectNode old, @Nullable ObjectNode current) {
         context.enqueueController(old, ownerType);

@@ -36,7 +36,8 @@ public final class DeploymentReconciler implements ObjectReconciler {
         } else if (REPLICA_SETS.isKindOf(key)) {
             Adoption.enqueueOwners(context, DEPLOYMENTS, old, current);
         } else if (PODS.isKindOf(key) && old != null && (current == null || PodFacts.hasEnded(current))) {
-            // The strategy Recreate waits for pods that no status counts any more.
+            // The strategy Recreate waits for terminating pods, which no ReplicaSet status counts, so react to the
+            // pod itself.
             ObjectKey set =
                     context.cache().keyOf(Owners.controllerOf(old).path("uid").asText());
             context.enqueueController(set == null ? null : context.cache().get(set), DEPLOYMENTS);

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Creates the pods of controllers, in batches of 1, 2, 4 and so on: a template that is refused then
-/// costs one request.
+/// Creates pods for controllers, in batches of 1, 2, 4 and so on. With this slow start, a template
+/// that is rejected costs only one request.
 public final class PodCreator {
-    /// How many pods one reconcile creates or deletes.
+    /// The maximum number of pods that one reconcile creates or deletes.
     public static final int PODS_MAX = 127;
 
-    /// How much memory the new pods of one reconcile take.
+    /// The maximum memory for the new pods of one reconcile.
     private static final int PODS_BYTES_MAX = 4 << 20;
 
     private static final int PREFIX_LENGTH_MAX = 58;
@@ -31,8 +31,8 @@ public final class PodCreator {
 
     private final ReconcilerContext context;
 
-    /// The names of creations with an unknown outcome, by the owner's `uid`. Such a pod can still appear,
-    /// so the next attempt uses its name again and cannot create a second one.
+    /// The names of the pods whose creation has an unknown outcome, by the owner's `uid`. Such a
+    /// pod can still appear, so the next attempt reuses its name and cannot create a duplicate.
     private final Map<String, List<String>> uncertain = new HashMap<>();
 
     public PodCreator(ReconcilerContext context) {
@@ -44,9 +44,10 @@ public final class PodCreator {
         return Math.clamp(PODS_BYTES_MAX / ObjectMemory.of(owner.path("spec").path("template")), 1, PODS_MAX);
     }
 
-    /// Returns a pod from the owner's `spec.template`, without a name.
+    /// Builds a pod from the owner's `spec.template`. The pod has a `generateName`, but no name
+    /// yet.
     ///
-    /// @param nameEnd follows the owner's name in `generateName`
+    /// @param nameEnd the text that follows the owner's name in `generateName`
     public static ObjectNode fromTemplate(JsonNode owner, String nameEnd) {
         JsonNode template = owner.path("spec").path("template");
         ObjectNode pod = PODS.newObject(Metadata.namespace(owner), "");
@@ -109,7 +110,7 @@ public final class PodCreator {
         return prefix + NameSuffix.of(context.platform().random().nextLong(), SUFFIX_LENGTH);
     }
 
-    /// Releases what is kept for an owner that is gone.
+    /// Frees the state that is kept for an owner. Call it when the owner is gone.
     public void forget(JsonNode owner) {
         uncertain.remove(Metadata.uid(owner));
     }

@@ -10,13 +10,15 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Decides which pods go first when there are too many: those whose loss costs least.
+/// Chooses the pods to delete when there are too many, starting with the pods whose loss costs
+/// least.
 public final class RemovalOrder {
     private static final String COST = "controller.kubernetes.io/pod-deletion-cost";
 
     private RemovalOrder() {}
 
-    /// Returns the pods to remove. Unavailable ones are always first, on which a rolling update relies.
+    /// Returns the `count` pods to remove. Unavailable pods always come first; rolling updates rely
+    /// on that.
     public static List<ObjectNode> first(int count, List<ObjectNode> pods, Predicate<ObjectNode> isAvailable) {
         Map<String, Long> podsPerNode =
                 pods.stream().collect(Collectors.groupingBy(PodFacts::node, Collectors.counting()));
@@ -37,7 +39,7 @@ public final class RemovalOrder {
                 .toList();
     }
 
-    /// Returns how often the containers of a pod were started again.
+    /// Returns the total number of restarts of a pod's containers.
     public static long restarts(JsonNode pod) {
         return PodFacts.containerStatuses(pod).stream()
                 .mapToLong(each -> each.path("restartCount").asLong())

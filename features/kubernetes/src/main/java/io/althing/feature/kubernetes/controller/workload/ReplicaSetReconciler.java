@@ -24,7 +24,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps as many active pods as a ReplicaSet asks for, and counts them in its status.
+/// Creates and deletes pods until a ReplicaSet has the desired number of active pods, and writes
+/// the counts to its status.
 public final class ReplicaSetReconciler implements ObjectReconciler {
     public static final ReconcilerSpec SPEC =
             new ReconcilerSpec("replicaset", List.of(REPLICA_SETS, PODS), ReplicaSetReconciler::new);
@@ -45,7 +46,8 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
             creator.forget(Objects.requireNonNull(old));
         } else if (REPLICA_SETS.isKindOf(key)
                 && (old == null || Metadata.generation(old) != Metadata.generation(current) || !isFailing(current))) {
-            // Its own report of a failure must not cut the back-off short.
+            // Status updates of a failing set are ignored, so that our own failure report does not cut the back-off
+            // short.
             context.enqueue(key);
         }
     }
@@ -80,7 +82,8 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
                     if (failure == null) {
                         return context.run(key, set, statusPlan(set, "", ""));
                     }
-                    // With an unknown outcome the pods cannot be counted, and a rollout must wait for that count.
+                    // If the outcome is unknown, write no status: the pods cannot be counted, and a rollout must
+                    // wait for a correct count.
                     WritePlan report = !WriteFailures.isRefusal(failure)
                             ? new WritePlan()
                             : statusPlan(
@@ -110,7 +113,7 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /// Returns from when on a pod counts as available; [Long#MAX_VALUE] if it is not ready.
+    /// Returns the time from which a pod counts as available; [Long#MAX_VALUE] if it is not ready.
     private static long availableMillis(JsonNode set, JsonNode pod) {
         long waitMillis = set.path("spec").path("minReadySeconds").asLong() * 1000;
         if (!PodFacts.isReady(pod)) {
@@ -119,7 +122,10 @@ public final class ReplicaSetReconciler implements ObjectReconciler {
         return waitMillis == 0 ? 0 : PodFacts.readyMillis(pod) + waitMillis;
     }
 
-    /// @param reason why pods cannot be created or deleted; empty if they can
+    /// Returns the plan that updates the status of a ReplicaSet.
+    ///
+    /// @param reason the reason why pods could not be created or deleted; empty if there was no
+    ///     failure
     private WritePlan statusPlan(ObjectNode set, String reason, String message) {
         long nowMillis = context.nowMillis();
         List<ObjectNode> pods = activePods(set);

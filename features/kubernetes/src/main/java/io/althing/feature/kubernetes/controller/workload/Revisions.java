@@ -11,7 +11,8 @@ import io.althing.feature.kubernetes.object.Metadata;
 import io.althing.feature.kubernetes.object.ObjectJson;
 import java.util.List;
 
-/// What a Deployment writes into its ReplicaSets. `kubectl rollout` reads these annotations.
+/// Builds the ReplicaSets of a Deployment, and maintains their revision annotations, which `kubectl
+/// rollout` reads.
 final class Revisions {
     static final String REVISION = "deployment.kubernetes.io/revision";
     static final String DESIRED = "deployment.kubernetes.io/desired-replicas";
@@ -26,7 +27,7 @@ final class Revisions {
 
     private Revisions() {}
 
-    /// Returns an annotation that is a number; 0 if it is absent.
+    /// Returns the value of a numeric annotation; 0 if it is absent.
     static long number(JsonNode object, String annotation) {
         return object.path("metadata").path("annotations").path(annotation).asLong();
     }
@@ -45,8 +46,8 @@ final class Revisions {
         return template;
     }
 
-    /// Returns an empty ReplicaSet for the current template. Its name follows from the template, so that
-    /// it cannot be created twice.
+    /// Builds a ReplicaSet with 0 replicas for the current template. Its name contains a hash of
+    /// the template, so it cannot be created twice.
     static ObjectNode newSet(ObjectNode deployment) {
         ObjectNode template = templateOf(deployment);
         String hash = NameSuffix.hashOf(template + " "
@@ -71,7 +72,8 @@ final class Revisions {
         return Owners.adopt(set, deployment);
     }
 
-    /// Returns a copy of the current ReplicaSet with the highest revision and the Deployment's annotations.
+    /// Returns a copy of a ReplicaSet that is marked as the current one: it has the highest
+    /// revision number and the Deployment's annotations.
     static ObjectNode asCurrent(ObjectNode set, ObjectNode deployment, List<ObjectNode> old) {
         ObjectNode copy = set.deepCopy();
         ObjectNode annotations = annotations(copy);
@@ -103,7 +105,8 @@ final class Revisions {
         return copy;
     }
 
-    /// Returns a copy with another size, and the sizes of the Deployment for which that was computed.
+    /// Returns a copy of a ReplicaSet with a new size. Its annotations record the Deployment's
+    /// sizes from which that size was computed.
     static ObjectNode scaled(ObjectNode set, long size, RolloutSizes sizes) {
         ObjectNode copy = set.deepCopy();
         copy.withObjectProperty("spec").put("replicas", size);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Decides the next step of a Deployment from the objects as they are.
+/// Computes the next step of a Deployment's rollout from the current objects in the cache.
 final class Rollout {
     private final ObjectNode deployment;
     private final ObjectCache cache;
@@ -71,7 +71,7 @@ final class Rollout {
             plan.update(DEPLOYMENTS, annotated);
             return;
         }
-        // The status is first, so that a rollout whose writes are refused reaches its deadline.
+        // Write the status first, so that a rollout whose other writes are rejected still reaches its deadline.
         plan.status(DEPLOYMENTS, deployment, status).againAt(RolloutStatus.deadlineMillis(deployment, status));
         if (Metadata.isDeleting(deployment)) {
             return;
@@ -90,7 +90,8 @@ final class Rollout {
         return !Metadata.uid(set).isEmpty();
     }
 
-    /// Returns whether the status is that of the latest size. A step by older counts could break a bound.
+    /// Returns whether the status of a ReplicaSet reflects its latest spec. A step that is based on
+    /// older counts could violate `maxSurge` or `maxUnavailable`.
     private static boolean isCounted(JsonNode set) {
         return set.path("status").path("observedGeneration").asLong() >= Metadata.generation(set);
     }
@@ -109,7 +110,8 @@ final class Rollout {
                 && Revisions.number(set, Revisions.DESIRED) != sizes.replicas();
     }
 
-    /// Returns a size for each of `all`; a negative one for a ReplicaSet that is not to be created yet.
+    /// Returns the next size of each ReplicaSet in `all`. A negative size means that the ReplicaSet
+    /// must not be created yet.
     private long[] nextSizes() {
         List<RolloutSizes.Size> sets = all.stream()
                 .map(set -> new RolloutSizes.Size(

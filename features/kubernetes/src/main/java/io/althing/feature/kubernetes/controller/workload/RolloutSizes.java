@@ -6,13 +6,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The arithmetic of a rolling update. It keeps two bounds: there are never more than `replicas + surge`
-/// pods, and no available pod is removed unless `replicas - unavailable` of them stay.
+/// Computes the sizes of ReplicaSets during a rolling update. It keeps two bounds: there are never
+/// more than `replicas + surge` pods, and an available pod is removed only if at least `replicas -
+/// unavailable` available pods remain.
 record RolloutSizes(long replicas, long surge, long unavailable) {
-    /// @param wanted what the ReplicaSet asks for
-    /// @param existing its active pods
-    /// @param available those of them that are available, up to `wanted`
-    /// @param scaledFor `replicas + surge` when it was last scaled; 0 if that is not known
+    /// The pod counts of one ReplicaSet.
+    ///
+    /// @param wanted the `spec.replicas` of the ReplicaSet
+    /// @param existing the number of its active pods
+    /// @param available the number of its available pods, at most `wanted`
+    /// @param scaledFor the Deployment's `replicas + surge` when the ReplicaSet was last scaled; 0
+    ///     if unknown
     record Size(long wanted, long existing, long available, long scaledFor) {}
 
     static RolloutSizes of(JsonNode deployment) {
@@ -23,7 +27,7 @@ record RolloutSizes(long replicas, long surge, long unavailable) {
         JsonNode bounds = deployment.at("/spec/strategy/rollingUpdate");
         long surge = Math.ceilDiv(hundredths(bounds.path("maxSurge"), replicas), 100);
         long unavailable = hundredths(bounds.path("maxUnavailable"), replicas) / 100;
-        // Percentages can round to two zeros, with which no step is possible.
+        // Both percentages can round to 0, which would block the rollout. Allow one unavailable pod then.
         return new RolloutSizes(
                 replicas, surge, Math.min(replicas, surge == 0 ? Math.max(1, unavailable) : unavailable));
     }
@@ -43,9 +47,9 @@ record RolloutSizes(long replicas, long surge, long unavailable) {
         return replicas == 0 ? 0 : replicas + surge;
     }
 
-    /// Returns the sizes after one step.
+    /// Returns the size of each ReplicaSet after one step of the rollout.
     ///
-    /// @param sets the oldest first, and the one with the current template last
+    /// @param sets the ReplicaSets, oldest first; the last one has the current template
     long[] step(List<Size> sets) {
         long[] sizes = sets.stream().mapToLong(Size::wanted).toArray();
         int last = sizes.length - 1;
@@ -58,7 +62,7 @@ record RolloutSizes(long replicas, long surge, long unavailable) {
             return sizes;
         }
         long availableMin = replicas - unavailable;
-        // New pods that are not available yet may never be, so no old pod goes in their favour.
+        // New pods that are not available yet may never become so. Do not remove old pods on their account.
         long removable = Arrays.stream(sizes).sum() - availableMin - (current.wanted - current.available);
         for (int i = 0; i < last; i++) {
             long removed = Math.clamp(removable, 0, sizes[i] - sets.get(i).available);
@@ -74,8 +78,8 @@ record RolloutSizes(long replicas, long surge, long unavailable) {
         return sizes;
     }
 
-    /// Returns the sizes after `replicas` has changed during a rollout: each ReplicaSet keeps its share,
-    /// and the largest one takes what rounding leaves.
+    /// Returns the new sizes when the Deployment is scaled during a rollout. Each ReplicaSet keeps
+    /// its share of the total, and the largest one absorbs the rounding difference.
     long[] proportional(List<Size> sets) {
         long total = sets.stream().mapToLong(Size::wanted).sum();
         long[] sizes = sets.stream()

@@ -16,7 +16,9 @@ final class RolloutStatus {
 
     private RolloutStatus() {}
 
-    /// @param sets the one with the current template last
+    /// Returns the new status of a Deployment.
+    ///
+    /// @param sets the ReplicaSets of the Deployment; the last one has the current template
     static ObjectNode of(ObjectNode deployment, List<ObjectNode> sets, long nowMillis) {
         ObjectNode status =
                 StatusConditions.statusOf(deployment).put("observedGeneration", Metadata.generation(deployment));
@@ -70,7 +72,10 @@ final class RolloutStatus {
                 .sum();
     }
 
-    /// @param subject begins the message, which thereby tells whether the condition is about this rollout
+    /// Updates the condition `Progressing`.
+    ///
+    /// @param subject the start of the condition's message. It names the current ReplicaSet, and so
+    ///     shows whether an existing condition belongs to this rollout
     private static void setProgress(ObjectNode deployment, ObjectNode status, String subject, long nowMillis) {
         JsonNode before = StatusConditions.find(status, PROGRESSING);
         boolean isSameRollout = before.path("message").asText().startsWith(subject);
@@ -110,7 +115,8 @@ final class RolloutStatus {
                 .allMatch(count -> status.path(count).asLong() == replicas);
     }
 
-    /// Returns when the rollout fails unless it makes progress; [Long#MAX_VALUE] if none is under way.
+    /// Returns the time at which the rollout fails unless it makes progress; [Long#MAX_VALUE] if no
+    /// rollout is in progress.
     static long deadlineMillis(JsonNode deployment, JsonNode status) {
         JsonNode progress = StatusConditions.find(status, PROGRESSING);
         long seconds = deployment.path("spec").path("progressDeadlineSeconds").asLong(Integer.MAX_VALUE);

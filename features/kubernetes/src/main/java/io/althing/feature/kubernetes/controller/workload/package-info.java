@@ -1,4 +1,4 @@
-/// Deployments and ReplicaSets, and the creation of pods from a template.
+/// The controllers for Deployments and ReplicaSets, and the code that creates pods from a template.
 @NullMarked
 package io.althing.feature.kubernetes.controller.workload;
 

@@ -5,11 +5,14 @@ import io.althing.feature.kubernetes.state.StoredKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/// Where the next page of a list begins. Any member can continue it.
+/// The position after which the next page of a list begins. The token holds no server state, so any
+/// member can continue the list.
 ///
-/// @param revision 0 for the latest one
+/// @param revision the revision of the list; 0 for the latest revision
 record ContinueToken(long revision, String namespace, String name) {
-    /// @throws ApiStatusException with the code 400 if the text is no token
+    /// Parses a token from a client.
+    ///
+    /// @throws ApiStatusException 400 if the token is invalid
     static ContinueToken parse(String text) {
         try {
             String[] parts = new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8).split("/", 3);

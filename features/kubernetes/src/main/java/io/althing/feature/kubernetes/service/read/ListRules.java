@@ -7,7 +7,7 @@ import io.althing.feature.kubernetes.object.FieldError;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The combinations of parameters that lists and watches refuse.
+/// Validates the parameters of lists and watches, and rejects invalid combinations.
 final class ListRules {
     static final String EXACT = "Exact";
     private static final String NOT_OLDER_THAN = "NotOlderThan";

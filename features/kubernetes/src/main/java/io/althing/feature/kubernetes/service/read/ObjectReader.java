@@ -30,7 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads objects for one sender. Methods run on the executor of the link.
+/// Implements get, list and history for one client or controller. Its methods must be called on the
+/// executor of the link.
 public record ObjectReader(MemberObjects objects, StoreLink link) {
     private static final int PART_OBJECTS = 256;
     private static final int PART_BYTES = 256 << 10;
@@ -40,7 +41,7 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
 
     private static final int HISTORY_BYTES = 2 << 20;
 
-    /// Returns an object, linearizably.
+    /// Returns the latest version of an object. The read is linearizable.
     public CompletableFuture<ObjectNode> get(ApiResource type, String namespace, String name) {
         return link.catchUp().thenCompose(_ -> {
             Resource resource = objects.require(type);
@@ -96,7 +97,8 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
         });
     }
 
-    /// Returns the first changes whose trees together take as much memory as the largest object.
+    /// Returns the leading changes that fit into memory. It stops once their parsed trees together
+    /// reach the memory limit for one object.
     private static List<PastObjects.Change> fitting(List<PastObjects.Change> changes) {
         int count = 0;
         for (long bytes = 0; count < changes.size() && bytes < ObjectCodec.MEMORY_BYTES_MAX; count++) {
@@ -143,7 +145,8 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
                         limit));
     }
 
-    /// Returns this member's revision as soon as it is as new as the `resourceVersion` demands.
+    /// Waits until this member's state is as new as the `resourceVersion` of the options requires,
+    /// and returns the member's revision.
     CompletableFuture<Long> notOlderThan(ListOptions options) {
         return options.resourceVersion().isEmpty() ? latest() : reach(ListRules.revision(options));
     }
@@ -152,7 +155,8 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
         return link.catchUp().thenApply(_ -> objects.read(KeyspaceView::revision));
     }
 
-    /// Returns this member's revision once it is at least this one.
+    /// Waits until this member has reached a revision, and returns its current revision. Fails with
+    /// status 504 if the cluster has not reached that revision.
     private CompletableFuture<Long> reach(long revision) {
         long own = objects.read(KeyspaceView::revision);
         if (own >= revision && objects.member().isCaughtUp()) {
@@ -171,7 +175,10 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
         });
     }
 
-    /// @param limit how many objects the list may still have
+    /// Reads the next chunk of a list.
+    ///
+    /// @param after the key after which the chunk begins; null for the first chunk
+    /// @param limit the maximum number of objects that the list may still return
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     CompletableFuture<ListPart> part(ObjectSelection selection, @Nullable StoredKey after, long revision, long limit) {
         int countMax = selection.selectsAll() ? (int) Math.min(limit, PART_OBJECTS) : PART_OBJECTS;

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The objects that a list or a watch asks for: a namespace, a label selector and a field selector.
+/// The parsed filter of a list or a watch: a namespace, a label selector and a field selector.
 final class ObjectSelection {
     private static final int TEXT_MAX = 16 << 10;
     private static final String NAME = "metadata.name";
@@ -24,7 +24,10 @@ final class ObjectSelection {
     private static final Pattern TERM = Pattern.compile("([^=!]++)(!=|==|=)(.*+)", Pattern.DOTALL);
     private static final Pattern ESCAPE = Pattern.compile("\\\\([\\\\,=])");
 
-    /// @param field a name for the key, a JSON pointer for the content
+    /// One condition of a field selector.
+    ///
+    /// @param field `metadata.name` or `metadata.namespace` for a condition on the key; otherwise a
+    ///     JSON pointer into the object
     private record Term(String field, boolean isEqual, String value) {
         boolean holdsFor(String actual) {
             return actual.equals(value) == isEqual;
@@ -37,7 +40,9 @@ final class ObjectSelection {
     private final List<Term> ofKey = new ArrayList<>();
     private final List<Term> ofContent = new ArrayList<>();
 
-    /// @throws ApiStatusException with the code 400 for a selector that cannot be used
+    /// Parses the selectors.
+    ///
+    /// @throws ApiStatusException 400 if a selector is invalid or names an unsupported field
     ObjectSelection(Resource resource, String namespace, ListOptions options) {
         this.resource = resource;
         this.labels = LabelSelector.parse(options.labelSelector());
@@ -82,7 +87,8 @@ final class ObjectSelection {
         return ofKey.isEmpty() && !readsContent();
     }
 
-    /// Returns whether a change can move an object into the selection or out of it.
+    /// Returns whether the selection depends on the content of objects. If so, an update can move
+    /// an object into the selection or out of it.
     boolean readsContent() {
         return !ofContent.isEmpty() || !labels.requirements().isEmpty();
     }
@@ -98,7 +104,8 @@ final class ObjectSelection {
                                 .allMatch(term -> holds(term, object.tree().at(term.field)));
     }
 
-    /// Built-in kinds leave out `false` and 0.
+    /// Evaluates a condition. Built-in kinds omit `false` and 0, so an absent field matches these
+    /// values.
     private boolean holds(Term term, JsonNode value) {
         boolean isOmitted =
                 value.isMissingNode() && !resource.isCustom() && (term.value.equals("false") || term.value.equals("0"));

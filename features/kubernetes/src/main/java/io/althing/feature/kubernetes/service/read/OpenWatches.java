@@ -21,27 +21,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/// The watches of one member, and the objects of their latest events. An event is decoded, and parsed if a selector
-/// needs that, by the first watch that gets it, and the others find it here. Any thread.
+/// Tracks the watches of one member, and caches the objects of recent events. The first watch that
+/// receives an event decodes its object, and the other watches share the result. Thread-safe.
 public final class OpenWatches {
     private static final int RECENT_MAX = 1 << 11;
 
-    /// A stored version as an event shows it.
+    /// A stored version of an object that an event needs.
     ///
-    /// @param revision that of the event
+    /// @param revision the revision of the event, which is shown as the object's `resourceVersion`
     record Shown(KeyValue pair, long revision) {
         int slot() {
             return (int) (2 * revision + (pair.modRevision() == revision ? 0 : 1)) & RECENT_MAX - 1;
         }
     }
 
-    /// @param object weak, so that only watches that are about to send it keep it
+    /// An entry of the cache.
+    ///
+    /// @param object a weak reference, so that the object stays in memory only while a watch is
+    ///     about to send it
     private record Recent(Resource resource, Bytes key, long revision, WeakReference<EncodedObject> object) {}
 
     final Set<RangeWatch> ofClients = ConcurrentHashMap.newKeySet();
     private final AtomicReferenceArray<@Nullable Recent> recent = new AtomicReferenceArray<>(RECENT_MAX);
 
-    /// Runs on the executor of the reader's link.
+    /// Opens a watch. Call it on the executor of the reader's link.
     public CompletableFuture<ObjectWatch> open(
             ObjectReader reader, ApiResource type, String namespace, ListOptions options) {
         ListRules.checkWatch(options);
@@ -60,7 +63,7 @@ public final class OpenWatches {
         });
     }
 
-    /// Returns the number of clients' watches.
+    /// Returns the number of open watches of clients. Watches of controllers are not counted.
     public int count() {
         return ofClients.size();
     }
@@ -72,7 +75,7 @@ public final class OpenWatches {
         return all.size();
     }
 
-    /// Returns an object for each version.
+    /// Returns the served object for each wanted version, from the cache where possible.
     CompletionStage<List<EncodedObject>> serve(ObjectCodec codec, Resource resource, List<Shown> wanted) {
         var objects = new EncodedObject[wanted.size()];
         var missing = new ArrayList<Integer>();

@@ -25,9 +25,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A watch: the selected objects at one revision if they are asked for, and then the changes after it.
+/// Implements [ObjectWatch]. If initial events were requested, it first sends the selected objects
+/// at one revision. Then it sends the changes after that revision.
 final class RangeWatch implements ObjectWatch {
-    /// The positions of an event's objects in a batch; -1 for one that does not exist or is not needed.
+    /// The indexes of an event's old and new object in a batch. An index is -1 if that object does
+    /// not exist or is not needed.
     private record Transition(int before, int after, boolean isCreation) {}
 
     private final OpenWatches watches;
@@ -36,7 +38,7 @@ final class RangeWatch implements ObjectWatch {
     private final ChangeCursor cursor;
     private final boolean marksInitialEnd;
 
-    // Calls of next do not overlap, but each may use other threads.
+    // These fields are volatile, because calls of next can run on different threads, although they never overlap.
     private volatile @Nullable Supplier<CompletableFuture<ListPart>> initial;
     private volatile long revision;
     private volatile boolean isExpired;
@@ -74,7 +76,8 @@ final class RangeWatch implements ObjectWatch {
         return ClusterFailures.spelled(reader.link(), result);
     }
 
-    /// Composed futures would pile up while a selector lets nothing through.
+    /// Reads batches until one has events, and completes the result with them. It uses callbacks,
+    /// because composed futures would pile up while a selector filters out every event.
     private void fill(CompletableFuture<List<Event>> result) {
         var part = initial;
         CompletableFuture<List<Event>> batch = part != null
@@ -160,7 +163,8 @@ final class RangeWatch implements ObjectWatch {
                 });
     }
 
-    /// A definition may have got other defaults or another conversion since the watch began.
+    /// Returns the current resource of the watch. A custom definition may have new defaults or a
+    /// new conversion since the watch began.
     private Resource currentResource() {
         ApiResource type = selection.resource.type();
         Resource current = selection.resource.isCustom()

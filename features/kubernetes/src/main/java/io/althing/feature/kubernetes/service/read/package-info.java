@@ -1,4 +1,4 @@
-/// Gets, lists, watches and history.
+/// Implements the read operations: get, list, watch and history.
 @NullMarked
 package io.althing.feature.kubernetes.service.read;
 

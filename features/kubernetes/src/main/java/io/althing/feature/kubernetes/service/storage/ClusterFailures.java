@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Spells the failures of the cluster as Kubernetes does.
+/// Converts failures of the cluster, such as a missing leader or overload, to Kubernetes errors.
 public final class ClusterFailures {
     private ClusterFailures() {}
 
-    /// Returns the failure inside of a future's wrapper.
+    /// Returns the cause of a `CompletionException`, and any other failure unchanged.
     public static Throwable causeOf(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
@@ -29,7 +29,8 @@ public final class ClusterFailures {
         return new ApiStatusException(503, "ServiceUnavailable", message);
     }
 
-    /// Returns the error for a client. A defect is logged.
+    /// Converts any failure to the error that a client receives. An unexpected exception is also
+    /// logged.
     public static ApiStatusException of(Throwable failure) {
         if (causeOf(failure) instanceof ApiStatusException known) {
             return known;
@@ -42,7 +43,7 @@ public final class ClusterFailures {
             return new ApiStatusException(429, "TooManyRequests", text).retryAfter(1);
         }
         return switch (error.kind()) {
-            // Clients repeat any request that has a time for it, so only one without an effect gets one.
+            // Clients retry every request that gets a Retry-After, so set it only if the request had no effect.
             case UNAVAILABLE -> error.isNotExecuted() ? unavailable(text).retryAfter(1) : unavailable(text);
             case FAILED_PRECONDITION -> unavailable(text);
             case RESOURCE_EXHAUSTED -> new ApiStatusException(403, "Forbidden", "exceeded quota: " + text);
@@ -54,7 +55,8 @@ public final class ClusterFailures {
         };
     }
 
-    /// Returns a future that fails as [#of] says. A controller gets a defect as it is, and reports it itself.
+    /// Returns a future whose failure is converted with [#of]. For a controller, an unexpected
+    /// exception is passed on unchanged, because the controller reports it itself.
     public static <T> CompletableFuture<T> spelled(StoreLink link, CompletableFuture<T> result) {
         return result.exceptionallyCompose(failure -> {
             Throwable cause = causeOf(failure);

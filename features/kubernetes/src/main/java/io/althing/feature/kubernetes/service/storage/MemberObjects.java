@@ -32,10 +32,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One member's own state as objects, and the resources that it defines. Nothing is loaded before its first use.
-/// Any thread.
+/// Reads objects from one member's local state, and derives the served resources from the
+/// definitions in that state. Nothing is loaded before its first use. Thread-safe.
 ///
-/// What is kept parsed is compared with an [ObjectMark] at each use, so it is never older than the state.
+/// Some kinds are cached in parsed form. Each use checks the cache against an [ObjectMark], so the
+/// cache is never older than the state.
 public final class MemberObjects implements LocalObjects {
     private record Parsed(long mark, NavigableMap<ObjectKey, ObjectNode> byKey, List<ObjectNode> all) {}
 
@@ -54,8 +55,8 @@ public final class MemberObjects implements LocalObjects {
     private volatile @Nullable ObjectRules rules;
     private volatile @Nullable Served served;
 
-    /// @param codecs always returns the same
-    /// @param ruleSource is called once
+    /// @param codecs supplies the codec; it must always return the same instance
+    /// @param ruleSource creates the rules; it is called once, on first use
     public MemberObjects(Member member, Supplier<ObjectCodec> codecs, Function<LocalObjects, ObjectRules> ruleSource) {
         this.member = member;
         this.codecs = codecs;
@@ -122,7 +123,7 @@ public final class MemberObjects implements LocalObjects {
                 codec().json(new ObjectVersion(row.key(), row.modRevision(), row.value()), row.modRevision()));
     }
 
-    /// Returns null for a kind that is not kept parsed.
+    /// Returns the up-to-date cache of a kind, or null if the kind is not cached in parsed form.
     private @Nullable Parsed parsed(ApiResource type) {
         ObjectMark mark = ObjectMark.ofGroup(type.group());
         return mark == null
@@ -156,12 +157,14 @@ public final class MemberObjects implements LocalObjects {
         return served().all;
     }
 
-    /// Returns null if this member does not serve it.
+    /// Returns a served resource, or null if this member does not serve it.
     public @Nullable Resource resource(String group, String version, String plural) {
         return served().byPath.get(List.of(group, version, plural));
     }
 
-    /// @throws ApiStatusException with the code 404 if this member does not serve it
+    /// Returns a served resource.
+    ///
+    /// @throws ApiStatusException 404 if this member does not serve it
     public Resource require(ApiResource type) {
         if (resource(type.group(), type.version(), type.plural()) instanceof Resource resource) {
             return resource;

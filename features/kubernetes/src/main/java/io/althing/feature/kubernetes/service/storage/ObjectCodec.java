@@ -22,8 +22,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// The stored form of objects: JSON that begins with `apiVersion`, `kind` and `metadata`, so that a read inserts the
-/// `resourceVersion` and parses nothing. Any thread.
+/// Converts objects to and from their stored form. That form is JSON that begins with `apiVersion`,
+/// `kind` and `metadata`, so a read can insert the `resourceVersion` without parsing. Thread-safe.
 public final class ObjectCodec {
     @Limit(of = "Kubernetes object as JSON", unit = Limit.Unit.BYTES)
     static final int OBJECT_BYTES_MAX = 3 << 19;
@@ -31,7 +31,8 @@ public final class ObjectCodec {
     @Limit(of = "memory of one Kubernetes object; a value counts 100 bytes", unit = Limit.Unit.BYTES)
     public static final int MEMORY_BYTES_MAX = 16 << 20;
 
-    /// The values of an encrypted object cannot be counted without its key.
+    /// The assumed ratio of heap size to stored size for an encrypted object, whose values cannot
+    /// be counted without its key.
     private static final int SEALED_EXPANSION = 4;
 
     private static final System.Logger LOG = System.getLogger(ObjectCodec.class.getName());
@@ -50,12 +51,15 @@ public final class ObjectCodec {
         return new StoredKey(storedType.group(), storedType.plural(), storedType.isNamespaced() ? namespace : "", name);
     }
 
-    /// Returns how often this member has prepared a Secret without encryption.
+    /// Returns how many times this member has encoded a Secret without encryption.
     public long clearSecrets() {
         return clearSecrets.get();
     }
 
-    /// @param object in its stored version
+    /// Encodes an object for storage. A Secret is encrypted if the member has a master key.
+    ///
+    /// @param object the object in its storage version
+    /// @throws ApiStatusException 413 if the object is too large
     public ObjectContent encode(StoredKey key, ObjectNode object, List<String> claims, Consumer<String> warnings) {
         ObjectNode metadata = ObjectJson.object().setAll((ObjectNode) object.get("metadata"));
         metadata.remove("resourceVersion");
@@ -78,7 +82,8 @@ public final class ObjectCodec {
         ObjectContent.Sealed sealed = null;
         if (isSecret(key) && cipher.isOn()) {
             sealed = cipher.seal(key, json);
-            // kubectl copies the data into an annotation.
+            // Keep annotations out of the unencrypted metadata, because kubectl copies the data of the Secret into
+            // one.
             json = ObjectJson.bytes(begin(object, metadata.remove(List.of("annotations", "managedFields"))));
         } else if (isSecret(key)) {
             warnings.accept(IN_THE_CLEAR);
@@ -93,7 +98,7 @@ public final class ObjectCodec {
                 object.path("apiVersion").asText(), Bytes.wrap(json), sealed, Metadata.isDeleting(object), claims);
     }
 
-    /// Returns about how many bytes of heap a stored object takes as a tree.
+    /// Estimates the bytes of heap that a stored object needs as a parsed tree.
     public static long memoryOf(ObjectContent content) {
         return ObjectMemory.of(content.json().array())
                 + (long) SEALED_EXPANSION
@@ -111,14 +116,16 @@ public final class ObjectCodec {
         return key.group().isEmpty() && key.plural().equals("secrets");
     }
 
-    /// Returns whether an update without a change must be written: for another stored version or master key.
+    /// Returns whether an object must be rewritten even by an update that changes nothing, because
+    /// its storage version or its master key is outdated.
     public boolean isOutdated(Resource resource, ObjectVersion version) {
         return !version.content().apiVersion().equals(resource.storedType().apiVersion())
                 || isSecret(version.key())
                         && cipher.isOutdated(version.content().sealed());
     }
 
-    /// Returns the JSON of a version, with a revision as its `resourceVersion`.
+    /// Returns the JSON of a stored version, decrypted if necessary, with the given revision as its
+    /// `resourceVersion`.
     public byte[] json(ObjectVersion version, long revision) {
         var sealed = version.content().sealed();
         byte[] stored = sealed == null ? version.content().json().array() : cipher.open(version.key(), sealed);
@@ -133,7 +140,7 @@ public final class ObjectCodec {
         return json;
     }
 
-    /// Returns versions as a resource serves them.
+    /// Decodes stored objects, and converts them to the API version of a resource.
     public CompletionStage<List<EncodedObject>> serve(Resource resource, List<ObjectVersion> versions) {
         return serve(
                 resource,
@@ -141,7 +148,9 @@ public final class ObjectCodec {
                 versions.stream().map(ObjectVersion::revision).toList());
     }
 
-    /// @param revisions the `resourceVersion` to show for each
+    /// Decodes stored objects, and converts them to the API version of a resource.
+    ///
+    /// @param revisions the `resourceVersion` to show for each object
     public CompletionStage<List<EncodedObject>> serve(
             Resource resource, List<ObjectVersion> versions, List<Long> revisions) {
         var objects = new ArrayList<EncodedObject>(versions.size());

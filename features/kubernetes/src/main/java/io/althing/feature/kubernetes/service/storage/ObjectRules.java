@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// The kinds that are served, and the checks of all writes.
+/// The configuration of the API: the kinds that it serves, and the admission checks for all writes.
 ///
 /// @param definedBy returns the served resources of a CustomResourceDefinition
-/// @param admissions in the order in which they run
-/// @param firstObjects returns what the first request creates besides the namespaces
+/// @param admissions the admission checks, in the order in which they run
+/// @param firstObjects supplies the objects that are created at the first request, in addition to
+///     the namespaces
 public record ObjectRules(
         List<Resource> builtIn,
         Function<ObjectNode, List<Resource>> definedBy,

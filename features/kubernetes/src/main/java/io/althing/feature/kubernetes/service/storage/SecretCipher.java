@@ -19,16 +19,18 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// Encrypts Secrets with AES-256-GCM. Each process makes a data key of its own, and each Secret carries its data
-/// key, encrypted with a master key. The Secret's name is authenticated. Any thread; the first use of a data key
-/// asks the master keys, which may block.
+/// Encrypts Secrets with AES-256-GCM and envelope encryption. Each process generates its own data
+/// key, and each Secret is stored with its data key, encrypted with a master key. The Secret's name
+/// is authenticated too. Thread-safe. The first use of a data key calls the master keys, which may
+/// block.
 public final class SecretCipher {
     private static final int KEY_BYTES = 32;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
     private static final int KNOWN_KEYS_MAX = 10_000;
 
-    /// Far below the 2^32 random nonces that one key allows.
+    /// A data key is replaced after this many uses, far below the limit of 2^32 random nonces for
+    /// one key.
     private static final int USES_PER_KEY = 1 << 24;
 
     private record OwnKey(String masterKey, Bytes wrapped, SecretKey key, AtomicInteger uses) {}
@@ -38,8 +40,8 @@ public final class SecretCipher {
     private final Map<Bytes, SecretKey> knownKeys = new ConcurrentHashMap<>();
     private volatile @Nullable OwnKey own;
 
-    /// @param masterKeys null for none
-    /// @param random makes keys and nonces; any thread
+    /// @param masterKeys the master keys; null if encryption is off
+    /// @param random generates keys and nonces; it must be thread-safe
     public SecretCipher(@Nullable MasterKeys masterKeys, RandomGenerator random) {
         this.masterKeys = masterKeys;
         this.random = random;
@@ -49,7 +51,8 @@ public final class SecretCipher {
         return masterKeys != null;
     }
 
-    /// Returns whether a Secret that is stored so would now be stored with another master key.
+    /// Returns whether a stored Secret should be encrypted again: there is a master key, and the
+    /// Secret is unencrypted or uses an older master key.
     boolean isOutdated(@Nullable Sealed sealed) {
         try {
             return masterKeys != null && (sealed == null || !sealed.masterKey().equals(masterKeys.current()));
@@ -116,7 +119,9 @@ public final class SecretCipher {
         return bytes;
     }
 
-    /// @param text begins with the nonce
+    /// Returns an initialized cipher.
+    ///
+    /// @param text an array whose first bytes are the nonce
     private static Cipher cipher(int mode, SecretKey key, byte[] text, StoredKey name) throws GeneralSecurityException {
         var cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, text, 0, NONCE_BYTES));

@@ -8,9 +8,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/// Where the work of one sender runs, and how it reaches the cluster. All futures complete on this executor.
+/// Connects the requests of one client or controller to the cluster, and is the executor on which
+/// their work runs. All its futures complete on this executor.
 public interface StoreLink extends Executor {
-    /// Starts a request, or fails if too many wait.
+    /// Starts a request on this executor. The future fails if too many requests are waiting.
     <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> request);
 
     /// Completes once this member has applied all that was committed before this call.
@@ -18,20 +19,22 @@ public interface StoreLink extends Executor {
 
     CompletableFuture<ModuleResponse> write(ObjectOperation operation);
 
-    /// Returns what reads the events of watches.
+    /// Returns the executor that reads the events of watches.
     default Executor watchExecutor() {
         return this;
     }
 
     RandomGenerator random();
 
-    /// Returns the term by which writes are fenced; 0 for none.
+    /// Returns the leader's term that fences the writes: they are rejected in any other term.
+    /// Returns 0 for no fencing.
     long term();
 
-    /// Returns whether the sender is a client, and no controller.
+    /// Returns true for a client, and false for a controller.
     boolean isClient();
 
-    /// Returns the result of other threads' work, such as a webhook's.
+    /// Returns a future that completes on this executor with the result of work on other threads,
+    /// such as a webhook call.
     default <T> CompletableFuture<T> await(CompletionStage<T> stage) {
         CompletableFuture<T> result = stage.toCompletableFuture();
         return result.isDone() ? result : result.whenCompleteAsync((_, _) -> {}, this);

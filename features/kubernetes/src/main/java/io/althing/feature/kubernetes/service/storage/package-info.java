@@ -1,4 +1,5 @@
-/// What reads and writes share: the way to the store, the served resources, and the stored form of objects.
+/// The parts that reads and writes share: access to the store, the list of served resources, and
+/// the encoding of stored objects.
 @NullMarked
 package io.althing.feature.kubernetes.service.storage;
 

@@ -11,7 +11,8 @@ import io.althing.feature.kubernetes.object.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What a deletion does to an object: it marks it, and the object is gone once nothing keeps it.
+/// The rules for deleting an object. A deletion first marks the object. The object is removed once
+/// no finalizer and no grace period keeps it.
 final class DeletionRules {
     static final String ORPHAN = "orphan";
     static final String FOREGROUND = "foregroundDeletion";
@@ -24,7 +25,10 @@ final class DeletionRules {
 
     private DeletionRules() {}
 
-    /// @throws ApiStatusException if the options are invalid, or the object must not be deleted with them
+    /// Checks the `DeleteOptions` and their preconditions.
+    ///
+    /// @throws ApiStatusException if the options are invalid, a precondition fails, or the object
+    ///     must not be deleted
     static void check(WriteTarget target, JsonNode options) {
         String policy = options.path("propagationPolicy").asText("");
         if (!policy.isEmpty() && !POLICIES.contains(policy)) {
@@ -49,7 +53,8 @@ final class DeletionRules {
                 "ResourceVersion", options.at("/preconditions/resourceVersion"), metadata.path("resourceVersion"));
     }
 
-    /// Returns a copy of the object with the marks of its deletion. A later deletion can only shorten the grace period.
+    /// Returns a copy of the object with its deletion timestamp, grace period and finalizers set. A
+    /// repeated deletion can only shorten the grace period.
     static ObjectNode mark(WriteTarget target, JsonNode options) {
         ObjectNode old = target.existing();
         ObjectNode object = old.deepCopy();
@@ -89,7 +94,8 @@ final class DeletionRules {
         String policy = options.hasNonNull("orphanDependents")
                 ? options.get("orphanDependents").asBoolean() ? "Orphan" : "Background"
                 : options.path("propagationPolicy").asText("");
-        // For compatibility, Kubernetes leaves the pods of these two kinds unless the deletion says otherwise.
+        // For backward compatibility, Kubernetes orphans the pods of these two kinds unless the deletion names
+        // another policy.
         boolean orphansByDefault =
                 type.equals(ApiResource.JOBS) || type.qualifiedPlural().equals("replicationcontrollers");
         if (policy.isEmpty() && orphansByDefault && !Metadata.isDeleting(old) && !finalizers.contains(FOREGROUND)) {
@@ -113,7 +119,8 @@ final class DeletionRules {
         }
     }
 
-    /// Returns whether an object is marked, and neither a finalizer nor a grace period keeps it.
+    /// Returns whether an object can be removed: it is marked as deleted, and neither a finalizer
+    /// nor a grace period keeps it.
     static boolean isOver(ApiResource type, ObjectNode object) {
         return Metadata.isDeleting(object)
                 && Metadata.finalizers(object).isEmpty()

@@ -13,16 +13,17 @@ import io.althing.feature.kubernetes.object.Timestamps;
 import java.time.Duration;
 import java.util.List;
 
-/// Holds an eviction against the PodDisruptionBudgets of its pod, by counting the ready pods.
+/// Checks an eviction against the PodDisruptionBudgets of its pod, by counting the ready pods.
 ///
-/// A drain evicts all pods at once. So each eviction first enters its pod in the budget's
-/// `status.disruptedPods`, in a write that is conditional like any other, and later ones do not
-/// count that pod.
+/// A drain evicts many pods concurrently. So each eviction first records its pod in the budget's
+/// `status.disruptedPods`, with a conditional write. Later evictions do not count that pod as
+/// ready.
 final class DisruptionBudgets {
     static final ApiResource TYPE =
             new ApiResource("policy", "v1", "poddisruptionbudgets", "PodDisruptionBudget", true);
 
-    /// After this time, the eviction of a pod that is still ready has failed.
+    /// How long an entry in `disruptedPods` is valid. If the pod is still ready after this time,
+    /// its eviction has failed, and the pod counts again.
     private static final Duration ENTRY_LIFE = Duration.ofMinutes(2);
 
     private DisruptionBudgets() {}
@@ -44,9 +45,9 @@ final class DisruptionBudgets {
                         .toList();
     }
 
-    /// Returns a copy of the budget in which the pod is entered.
+    /// Returns a copy of a budget with the pod added to `status.disruptedPods`.
     ///
-    /// @throws ApiStatusException with the code 429 if too few pods would be ready without this one
+    /// @throws ApiStatusException 429 if too few pods would be ready without this pod
     static ObjectNode charge(LocalObjects objects, ObjectNode budget, ObjectNode pod, long nowMillis) {
         JsonNode spec = budget.path("spec");
         List<ObjectNode> pods = objects.list(ApiResource.PODS, Metadata.namespace(pod)).stream()
@@ -90,7 +91,7 @@ final class DisruptionBudgets {
                                 && each.path("status").asText().equals("True"));
     }
 
-    /// Returns a number, or a percentage of all, rounded up.
+    /// Resolves a value that is a number, or a percentage of `all`. A percentage is rounded up.
     private static long amount(JsonNode value, int all) {
         String text = value.asText("");
         return text.matches("[0-9]{1,3}%")

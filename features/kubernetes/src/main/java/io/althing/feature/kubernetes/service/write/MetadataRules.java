@@ -20,16 +20,17 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The rules for `metadata`, which all kinds share.
+/// Sets and validates the `metadata` of objects. These rules are the same for all kinds.
 final class MetadataRules {
     @Limit(of = "annotations of a Kubernetes object", unit = Limit.Unit.BYTES)
     private static final int ANNOTATIONS_BYTES_MAX = 256 << 10;
 
-    /// The garbage collector reads an owner, with its own lists, for each reference.
+    /// These lists are limited, because for each reference the garbage collector reads an owner,
+    /// which has such lists too.
     @Limit(of = "owners of a Kubernetes object, and its finalizers")
     private static final int REFERENCES_MAX = 250;
 
-    /// Only the server sets these.
+    /// The metadata fields that only the server may set.
     static final List<String> SYSTEM_FIELDS = List.of(
             "uid",
             "resourceVersion",
@@ -41,7 +42,8 @@ final class MetadataRules {
 
     private static final String IMMUTABLE = "field is immutable";
 
-    /// Without vowels and digits that look like them, so that no words arise.
+    /// The characters of generated names. Vowels and digits that resemble vowels are left out, so
+    /// that no words can form.
     private static final String NAME_LETTERS = "bcdfghjklmnpqrstvwxz2456789";
 
     private static final int RANDOM_LETTERS = 5;
@@ -59,7 +61,8 @@ final class MetadataRules {
         return name.toString();
     }
 
-    /// Sets the server's fields of a new object.
+    /// Sets the server-controlled metadata of a new object: `uid`, `creationTimestamp` and
+    /// `generation`.
     static void begin(WriteTarget target, ObjectNode object, RandomGenerator random) {
         var uid = new UUID(random.nextLong() & ~0xf000L | 0x4000L, random.nextLong() >>> 2 | Long.MIN_VALUE);
         ObjectNode metadata = Metadata.of(object).remove(SYSTEM_FIELDS);
@@ -69,7 +72,8 @@ final class MetadataRules {
         }
     }
 
-    /// Keeps the server's fields of an object, and returns the attempts to set them.
+    /// Copies the server-controlled metadata from the old object to the new one. Returns errors for
+    /// attempts to change `uid` or to set `deletionTimestamp`.
     static List<FieldError> keep(ObjectNode old, ObjectNode object) {
         var errors = new ArrayList<FieldError>();
         ObjectNode metadata = Metadata.of(object);
@@ -83,7 +87,8 @@ final class MetadataRules {
         return errors;
     }
 
-    /// Makes a field what it is in another object, which may be absent.
+    /// Copies a field from one object to another, or removes it from the target if the source lacks
+    /// it.
     static void copy(JsonNode from, String field, ObjectNode to) {
         if (from.has(field)) {
             to.set(field, from.get(field).deepCopy());
@@ -92,7 +97,8 @@ final class MetadataRules {
         }
     }
 
-    /// Raises the generation if anything but the metadata and a status with its own subresource has changed.
+    /// Increments the generation if anything outside of the metadata has changed. Changes of
+    /// `status` do not count if it is a subresource.
     static void raiseGeneration(Resource resource, ObjectNode old, ObjectNode object) {
         List<String> others = resource.hasStatus() ? List.of("metadata", "status") : List.of("metadata");
         if (resource.hasGeneration() && !without(old, others).equals(without(object, others))) {
@@ -112,7 +118,7 @@ final class MetadataRules {
         return without(object, List.of()).set("metadata", metadata);
     }
 
-    /// Returns a shallow copy.
+    /// Returns a shallow copy of an object without the given fields.
     private static ObjectNode without(JsonNode object, List<String> fields) {
         ObjectNode copy = ObjectJson.object();
         object.properties().forEach(field -> copy.set(field.getKey(), field.getValue()));

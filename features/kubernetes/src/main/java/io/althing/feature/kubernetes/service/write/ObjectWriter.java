@@ -25,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// The writing verbs for one sender: see [io.althing.feature.kubernetes.api.ObjectApi]. Methods run on the executor
-/// of the reader's link.
+/// Implements the write operations of [io.althing.feature.kubernetes.api.ObjectApi] for one user.
+/// Its methods must be called on the executor of the reader's link.
 public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo user) {
     private static final int GENERATED_NAMES_MAX = 8;
 
@@ -36,7 +36,7 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
             String name,
             WriteOptions options,
             Function<WriteSteps, CompletableFuture<PlannedWrite>> compute) {
-        // Each attempt finds the same warnings.
+        // Send each warning only once, because every retry of the write produces the same warnings.
         Set<String> warned = ConcurrentHashMap.newKeySet();
         var once = new WriteOptions(
                 options.subresource(),
@@ -158,7 +158,8 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
         });
     }
 
-    /// The body was readable, so a result that does not fit the schema is invalid, not a bad request.
+    /// Decodes the result of a patch. A result that does not match the schema is reported as 422
+    /// Invalid instead of 400, because the body itself was well-formed.
     private static ObjectNode decodePatched(WriteSteps steps, ObjectNode patched, boolean isScale) {
         try {
             return decode(steps, patched, isScale);
@@ -225,7 +226,10 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
                         : written(plan));
     }
 
-    /// @throws ApiStatusException with the code 404 unless the subresource shows or changes a part of the object
+    /// Checks that a resource has a subresource that reads or writes a part of the object, such as
+    /// `status` or `scale`. The empty name is accepted too.
+    ///
+    /// @throws ApiStatusException 404 if the resource has no such subresource
     public static void requireSubresource(Resource resource, String subresource) {
         boolean isServed = switch (subresource) {
             case "" -> true;
@@ -294,7 +298,7 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
     private CompletableFuture<?> chargeBudgets(WriteTarget evicted, WriteOptions options) {
         ObjectNode pod = evicted.existing();
         List<ObjectNode> budgets = DisruptionBudgets.of(reader.objects(), pod);
-        // A refusal by one budget should leave no entry in another.
+        // Check the other budgets first, so that a rejection by one budget leaves no entry in another.
         budgets.stream()
                 .skip(1)
                 .forEach(each -> DisruptionBudgets.charge(reader.objects(), each, pod, evicted.nowMillis()));
@@ -310,7 +314,8 @@ public record ObjectWriter(ObjectReader reader, WriteCounts counts, UserInfo use
         return charged;
     }
 
-    /// An object that exists keeps its finalizers and owners, which belong to controllers.
+    /// Restores an object to its content at a revision. An existing object keeps its current
+    /// finalizers and owners, because controllers manage those.
     public CompletableFuture<Written> restore(
             ApiResource type, String namespace, String name, long revision, WriteOptions options) {
         if (revision <= 0) {

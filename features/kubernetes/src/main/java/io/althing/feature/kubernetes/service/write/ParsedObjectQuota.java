@@ -21,15 +21,17 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongBiFunction;
 
-/// Bounds the heap for the kinds in namespaces that are kept as trees: by the controllers at the
-/// leader, or for authorisation at each member. Objects that did not fit would stop each leader in
-/// turn. Any thread.
+/// Limits the heap that cached objects need. Without this quota, too many objects would crash each
+/// leader in turn. Thread-safe.
 ///
-/// The leader keeps the metadata of all other objects too, so their number has a limit, and so have their owners
-/// and finalizers beyond the usual few.
+/// - Some namespaced kinds are cached as parsed trees, by the controllers at the leader or for
+///   authorization at each member. Their total size is limited.
+/// - For all other objects the leader caches the metadata. Their number is limited, and so is the
+///   size of unusually long lists of owners and finalizers.
 ///
-/// Nothing is stored for this. A member adds up what it admits, and measures the state again after
-/// a part of the limit, so the other members can each exceed the limit by that part.
+/// The usage is not stored. A member adds up the writes that it admits, and measures the state
+/// again after admitting 1/16 of a limit. So each other member can exceed the limit by that
+/// fraction.
 final class ParsedObjectQuota {
     @Limit(
             of = "memory of one pod, workload, Service, Lease or role of Kubernetes; a value counts 100 bytes",
@@ -55,23 +57,26 @@ final class ParsedObjectQuota {
     private static final int ALL_PART_OF_HEAP = 3;
     private static final int METADATA_PART_OF_HEAP = 5;
 
-    /// What the controllers need for an object of which they keep the metadata only, with a few owners.
+    /// The estimated memory for an object of which the controllers cache only the metadata,
+    /// including a few owners.
     private static final int METADATA_BYTES = 1 << 10;
 
-    /// The part of these bytes for owners and finalizers.
+    /// The part of [#METADATA_BYTES] that covers owners and finalizers.
     private static final int USUAL_LINKS_BYTES = 600;
 
-    /// An owner's entry in the index of dependents.
+    /// The estimated memory for one owner reference in the index of dependents.
     private static final int OWNER_BYTES = 250;
 
     private static final int LINKS_PART_OF_HEAP = 16;
 
-    /// The last quarter of all objects is for kinds of which a namespace has fewer than these.
+    /// When 3/4 of the allowed objects exist, a namespace may create objects only of kinds of which
+    /// it has fewer than this number.
     private static final int FEW_OBJECTS = 100;
 
     private static final int UNMEASURED_PART = 16;
 
-    /// Beyond the limit, objects may still grow by this part of it, so that pods get their status.
+    /// Updates may exceed a limit by one part in this many, so that pods can still get their status
+    /// when the quota is full.
     private static final int UPDATES_PART = 4;
 
     private static final long REFUSAL_MILLIS = 1_000;
@@ -81,17 +86,18 @@ final class ParsedObjectQuota {
     private final Pool links;
     private final long objectsMax;
 
-    /// Memory for one purpose, of which a namespace may take half.
+    /// A memory quota for one purpose. One namespace may use at most half of it.
     ///
-    /// @param content for errors
-    /// @param measure the bytes of a namespace, or of [#ALL]
+    /// @param content describes what the quota covers, for error messages
+    /// @param measure returns the bytes that a namespace uses, or all namespaces for [#ALL]
     private record Pool(
             String content,
             long bytesMax,
             ToLongBiFunction<MemberObjects, String> measure,
             Map<String, Usage> byNamespace) {}
 
-    /// Guarded by itself.
+    /// The usage of one namespace, or of all: the last measurement, and what was admitted since.
+    /// Guarded by its own lock.
     private static final class Usage {
         long measured;
         long measuredMillis;
@@ -112,7 +118,10 @@ final class ParsedObjectQuota {
         this.objectsMax = heapBytes / METADATA_PART_OF_HEAP / METADATA_BYTES;
     }
 
-    /// @throws ApiStatusException 403 if the namespace or all together are full, and 413 for a large object
+    /// Charges a write to the quota.
+    ///
+    /// @throws ApiStatusException 403 if the quota of the namespace or of the cluster is exceeded,
+    ///     and 413 if the object is too large
     void admit(MemberObjects objects, WriteTarget target, ObjectContent content) {
         StoredKey key = target.key();
         if (!KINDS.contains(key.resource())) {
@@ -201,7 +210,8 @@ final class ParsedObjectQuota {
                 .sum());
     }
 
-    /// Returns what the owners and finalizers of an object take beyond the usual.
+    /// Returns by how many bytes the owners and finalizers of an object exceed
+    /// [#USUAL_LINKS_BYTES].
     private static long linksBytes(ObjectContent content) {
         try (JsonParser parser = ObjectJson.MAPPER.createParser(content.json().array())) {
             var filtered = new FilteringParserDelegate(parser, METADATA, TokenFilter.Inclusion.ONLY_INCLUDE_ALL, false);

@@ -4,9 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.althing.feature.kubernetes.state.ObjectOperation;
 import org.jspecify.annotations.Nullable;
 
-/// What one attempt of a write has computed.
+/// The result of computing one attempt of a write.
 ///
-/// @param operation null if nothing is to be stored
-/// @param object the result, which gets the revision of the operation
+/// @param operation the operation to propose; null if nothing is to be stored, as in a dry run
+/// @param object the object for the response; its `resourceVersion` is set once the operation is
+///     applied
 /// @param isGone whether the object no longer exists afterwards
 record PlannedWrite(@Nullable ObjectOperation operation, ObjectNode object, boolean isCreated, boolean isGone) {}

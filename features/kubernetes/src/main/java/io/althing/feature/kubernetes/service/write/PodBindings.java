@@ -10,13 +10,13 @@ import io.althing.feature.kubernetes.object.ObjectJson;
 import io.althing.feature.kubernetes.object.Timestamps;
 import java.util.List;
 
-/// The subresource `binding` of pods.
+/// Implements the subresource `binding`, which assigns a pod to a node.
 final class PodBindings {
     private static final ApiResource TYPE = new ApiResource("", "v1", "bindings", "Binding", true);
 
     private PodBindings() {}
 
-    /// Returns a copy of the pod on the node that a `Binding` names.
+    /// Returns a copy of the pod that is assigned to the node that a `Binding` names.
     static ObjectNode bind(WriteTarget target, ObjectNode binding) {
         String name = target.key().name();
         String node = binding.at("/target/name").asText("");

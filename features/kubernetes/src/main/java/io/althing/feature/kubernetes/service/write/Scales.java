@@ -12,7 +12,7 @@ import io.althing.feature.kubernetes.resource.Resource;
 import io.althing.feature.kubernetes.service.storage.ClusterFailures;
 import java.util.List;
 
-/// The subresource `scale`: a view of an object's numbers of replicas.
+/// Implements the subresource `scale`, which reads and writes the number of replicas of an object.
 public final class Scales {
     static final String NAME = "scale";
     static final ApiResource TYPE = new ApiResource("autoscaling", "v1", "scales", "Scale", true);

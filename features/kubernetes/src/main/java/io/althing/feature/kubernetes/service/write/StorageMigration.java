@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/// Rewrites an object in the storage version, unless its present version could then no longer read
-/// all of its data. A round trip shows that, for pruned fields and for a lossy conversion webhook.
+/// Rewrites a custom object in the storage version, unless that would lose data. It converts the
+/// object to the storage version and back, and compares the result. This detects pruned fields and
+/// lossy conversion webhooks.
 final class StorageMigration {
     private StorageMigration() {}
 
@@ -54,9 +55,11 @@ final class StorageMigration {
                 .thenApply(List::getFirst);
     }
 
-    /// Returns the first value that the round trip has changed. Nulls and empty collections hold no data.
+    /// Returns the first value that the round trip has lost or changed. Nulls and empty collections
+    /// are ignored, because they hold no data.
     ///
-    /// @param field has the stored value as its node, and the result of the round trip as its old value
+    /// @param field a cursor whose `node()` is the stored value, and whose `old()` is the value
+    ///     after the round trip
     private static Optional<ObjectField> firstLoss(ObjectField field) {
         JsonNode value = field.node();
         if (value.isContainerNode()) {

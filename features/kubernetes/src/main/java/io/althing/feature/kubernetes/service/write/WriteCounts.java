@@ -6,14 +6,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
-/// What the writes of one member share. Any thread.
+/// The state that all writes at one member share: metrics, the memory quota and injected conflicts.
+/// Thread-safe.
 public final class WriteCounts {
     final LongAdder applied = new LongAdder();
     final LongAdder repeated = new LongAdder();
     private final Queue<Predicate<ObjectKey>> conflicts = new ConcurrentLinkedQueue<>();
     final ParsedObjectQuota quota;
 
-    /// @param heapBytes of this member
+    /// @param heapBytes the maximum heap of this member, from which the memory quota is derived
     public WriteCounts(long heapBytes) {
         this.quota = new ParsedObjectQuota(heapBytes);
     }

@@ -19,11 +19,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Computes a write for this member's own state, and proposes it with the condition that the state is unchanged. If it
-/// has changed, the write is computed again.
+/// Runs a write with optimistic concurrency. It computes the write from this member's local state,
+/// and proposes it with the condition that the state is unchanged. If the state has changed, it
+/// computes the write again.
 ///
-/// So a successful write needs no read barrier. An outcome without a log entry, such as a refusal, counts only if the
-/// state is still the same after a barrier.
+/// So a successful write needs no read barrier. An outcome without a log entry, such as an error or
+/// a dry run, could be based on stale state. It is returned only if the state is still the same
+/// after the member has caught up.
 record WriteLoop(
         ObjectReader reader,
         WriteCounts counts,
@@ -34,7 +36,9 @@ record WriteLoop(
     @Limit(of = "attempts of a write to a Kubernetes object that other writes keep changing", beyond = "409 Conflict")
     private static final int ATTEMPTS_MAX = 200;
 
-    /// @param resource null if it is not served
+    /// The state that one attempt has read.
+    ///
+    /// @param resource the resource of the write; null if it is not served
     private record Seen(
             @Nullable Resource resource,
             StoredKey key,
@@ -48,7 +52,8 @@ record WriteLoop(
     private Seen read() {
         MemberObjects objects = reader.objects();
         return objects.read(keys -> {
-            // The resource is as new as these keys or newer, in which case the condition fails.
+            // The resource may be newer than these keys, but never older. If it is newer, the condition of the
+            // write fails.
             Resource resource = objects.resource(type.group(), type.version(), type.plural());
             StoredKey key = ObjectCodec.keyOf(resource == null ? type : resource.storedType(), namespace, name);
             ObjectVersion version = ObjectVersion.latest(keys, key);
@@ -71,7 +76,10 @@ record WriteLoop(
                 : namespace.content().isDeleting() ? NamespaceState.TERMINATING : NamespaceState.ACTIVE;
     }
 
-    /// @param number from 1. Each later attempt has read a state that is newer than the request
+    /// Runs one attempt of the write.
+    ///
+    /// @param number the number of the attempt, from 1. Later attempts need no read barrier,
+    ///     because their state was read after the request began
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     private CompletableFuture<PlannedWrite> attempt(Seen seen, int number) {
         CompletableFuture<PlannedWrite> planned =

@@ -31,7 +31,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// The steps from the object that a client wants to the operation that stores it, for one attempt.
+/// The steps of one write attempt, which turn the client's object into a store operation: decoding,
+/// field management, admission, validation and encoding.
 record WriteSteps(
         MemberObjects objects,
         StoreLink link,
@@ -44,14 +45,16 @@ record WriteSteps(
 
     private static final int CAUSES_MAX = 100;
 
-    /// Returns a new tree with the fields of the schema and their defaults.
+    /// Returns a copy of the client's object, decoded with the schema of the resource and with
+    /// defaults set.
     ObjectNode decode(ObjectNode sent) {
         ObjectNode object = decode(target.resource().schema(), target.type(), sent);
         target.resource().setDefaults(object);
         return object;
     }
 
-    /// Returns a new tree with the fields of a schema, and treats the others as the options say.
+    /// Returns a copy of the client's object, decoded with a schema. Unknown fields are handled as
+    /// `fieldValidation` demands.
     ObjectNode decode(TypeSchema schema, ApiResource type, ObjectNode sent) {
         checkType(type, sent);
         var problems = new ArrayList<String>();
@@ -90,13 +93,13 @@ record WriteSteps(
                 objects.resources());
     }
 
-    /// Records who has changed which fields of a decoded object, and then checks and stores it.
+    /// Updates the managed fields of a decoded object, and then continues with [#admit].
     CompletableFuture<PlannedWrite> manage(ObjectNode object) {
         identify(object);
         return link.await(fieldManager().update(target.old(), object)).thenCompose(this::admit);
     }
 
-    /// Runs admission and validation for a decoded object.
+    /// Runs admission and validation for a decoded object, and returns the planned write.
     @SuppressWarnings("ReferenceEquality") // A check that changes nothing returns its argument.
     CompletableFuture<PlannedWrite> admit(ObjectNode decoded) {
         identify(decoded);
@@ -131,7 +134,8 @@ record WriteSteps(
         return object;
     }
 
-    /// Requires that the object is the one of the request, and that its sender knew the latest version if it names one.
+    /// Checks that the object's name and namespace match the request, and fills in a missing
+    /// namespace. If the object has a `resourceVersion`, that must be the current one.
     void identify(ObjectNode object) {
         StoredKey key = target.key();
         if (!Metadata.name(object).equals(key.name())) {
@@ -152,7 +156,8 @@ record WriteSteps(
         }
     }
 
-    /// The state machine refuses the same, so these hold when the object is stored.
+    /// Rejects a creation in a namespace that is absent or terminating, or for a definition that is
+    /// being deleted. The state machine rejects the write too if one of these becomes true later.
     void checkCreation() {
         ApiResource type = target.type();
         StoredKey key = target.key();
@@ -207,7 +212,8 @@ record WriteSteps(
         return result;
     }
 
-    /// Returns the object with what the server decides, if it is valid. Changes its argument.
+    /// Sets the server-controlled fields, validates the object, and returns it. It may modify its
+    /// argument.
     private ObjectNode complete(ObjectWrite write, ObjectNode sent) {
         Resource resource = target.resource();
         ObjectNode old = target.old();
@@ -247,11 +253,12 @@ record WriteSteps(
             return sent;
         }
         sent.remove("status");
-        // A built-in kind always shows the fields of an empty status.
+        // Decode again, because a built-in kind always shows the zero values of an empty status.
         return resource.isCustom() ? sent : decodeAgain(sent);
     }
 
-    /// Returns the stored object with those parts of the sent one that the subresource may change.
+    /// Merges the sent object with the stored one, taking from the sent object only the parts that
+    /// the subresource may change.
     private ObjectNode ownPart(ObjectNode old, ObjectNode sent) {
         String subresource = options.subresource();
         if (subresource.isEmpty() || subresource.equals(Scales.NAME)) {
@@ -266,7 +273,8 @@ record WriteSteps(
         } else {
             MetadataRules.copy(sent.path("spec"), "finalizers", object.withObjectProperty("spec"));
         }
-        // Kubernetes' controllers set annotations together with the status.
+        // A status write of a built-in kind may also change metadata, because Kubernetes' controllers set
+        // annotations together with the status.
         List<String> fields = target.resource().isCustom()
                 ? List.of("managedFields")
                 : List.of("managedFields", "annotations", "labels", "finalizers", "ownerReferences");
@@ -276,7 +284,8 @@ record WriteSteps(
         return object;
     }
 
-    /// Returns the write that leaves an object so; for one whose deletion is over, its removal.
+    /// Returns the planned write that stores an object. The plan removes the object instead if its
+    /// deletion is complete, and has no operation if nothing has changed.
     CompletableFuture<PlannedWrite> store(ObjectNode object) {
         Resource resource = target.resource();
         var condition = new ObjectOperation.Condition(
@@ -314,7 +323,8 @@ record WriteSteps(
         });
     }
 
-    /// The mark of a deletion is always admitted. An object that grows after it needs space like any other.
+    /// Charges a write to the memory quota. Marking an object as deleted is always allowed. An
+    /// object that grows after that needs space like any other.
     private ObjectContent admitSize(ObjectContent content) {
         ObjectNode old = target.old();
         if (old != null && content.isDeleting() && !Metadata.isDeleting(old)) {

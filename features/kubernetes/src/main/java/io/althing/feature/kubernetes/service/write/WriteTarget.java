@@ -9,10 +9,11 @@ import io.althing.feature.kubernetes.state.ObjectVersion;
 import io.althing.feature.kubernetes.state.StoredKey;
 import org.jspecify.annotations.Nullable;
 
-/// The object that one attempt of a write is about, as this member has read it.
+/// The object that one attempt of a write targets, as this member has read it.
 ///
-/// @param version null if the object is absent
-/// @param old that version as the resource serves it; not to be changed
+/// @param version the stored version; null if the object does not exist
+/// @param old the same version, decoded and in the API version of the request; it must not be
+///     modified
 record WriteTarget(
         Resource resource,
         StoredKey key,
@@ -29,14 +30,16 @@ record WriteTarget(
         ACTIVE
     }
 
-    /// All of the state that decides whether a write is refused.
+    /// The parts of the replicated state on which the outcome of a write depends.
     record State(long revision, long rulesRevision, long claimsRevision, NamespaceState namespace) {}
 
     ApiResource type() {
         return resource.type();
     }
 
-    /// @throws ApiStatusException with the code 404 if the object is absent
+    /// Returns the stored object.
+    ///
+    /// @throws ApiStatusException 404 if the object does not exist
     ObjectNode existing() {
         if (old == null) {
             throw ApiStatusException.notFound(type(), key.name());
@@ -48,7 +51,9 @@ record WriteTarget(
         return ApiStatusException.conflict(type(), key.name(), why);
     }
 
-    /// @param expected absent or empty for no condition
+    /// Throws a conflict if a precondition of the request does not hold.
+    ///
+    /// @param expected the required value; absent or empty for no precondition
     void checkPrecondition(String name, JsonNode expected, JsonNode actual) {
         if (!expected.asText("").isEmpty() && !expected.asText().equals(actual.asText())) {
             throw conflict("Precondition failed: " + name + " in precondition: " + expected.asText() + ", " + name

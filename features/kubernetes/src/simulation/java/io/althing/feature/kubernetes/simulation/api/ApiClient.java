@@ -33,15 +33,16 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A client that sends one request after another, each to any member. It watches from its last list on, and
-/// continues at another member, as an informer does.
+/// A simulated client that sends one request at a time, each to a random member. Like an informer,
+/// it also watches from the revision of a list, and resumes the watch at other members.
 final class ApiClient {
     private static final List<String> NAMESPACE_NAMES = List.of("default", "default", "changing");
     private static final List<String> SELECTORS = List.of("", "color=red");
     private static final WriteOptions OPTIONS = WriteOptions.by("simulator");
     private static final long PAUSE_NANOS_MAX = 60_000_000;
 
-    /// A request to a member that has crashed never ends.
+    /// The time after which the client abandons a request, because a request to a crashed member
+    /// never completes.
     private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
     private static final long WATCH_NANOS_MAX = 1_000_000_000L;
@@ -118,7 +119,8 @@ final class ApiClient {
         Background.logFailure(ended.thenRun(() -> later(this::request)));
     }
 
-    /// Throws in an event of its own, because a future would swallow the error.
+    /// Fails the simulation for an unexpected error. It throws in a separate event, because a
+    /// future would swallow the exception.
     private void expectOnlyErrorsOfTheApi(@Nullable Throwable failure) {
         if (failure != null && !List.of(403, 404, 409, 410, 429, 503).contains(codeOf(failure))) {
             context.scheduler().after(0, () -> {
@@ -176,7 +178,7 @@ final class ApiClient {
         });
     }
 
-    /// Creates a namespace, begins its deletion or ends it.
+    /// Randomly creates a namespace, starts its deletion, or finalizes it.
     private CompletableFuture<?> changeNamespace(ObjectApi api) {
         ObjectNode namespace = NAMESPACES.newObject("", NAMESPACE_NAMES.getLast());
         return switch (random.nextInt(3)) {
@@ -186,7 +188,8 @@ final class ApiClient {
         };
     }
 
-    /// Reads each page at another member, after a pause.
+    /// Lists the ConfigMaps page by page. Each further page is read at a random member, after a
+    /// pause.
     private CompletableFuture<?> list(
             ObjectApi api, ListOptions options, List<ObjectNode> items, Supplier<Period> period) {
         return api.list(CONFIG_MAPS, "", options).thenCompose(part -> {

@@ -22,14 +22,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// The ConfigMaps and namespaces at each revision, as a plain copy for each, and what clients may see of them.
+/// A reference model that holds a full copy of the ConfigMaps and namespaces for each revision, and
+/// checks the observations of clients against it.
 final class ApiModel {
+    /// The state at one revision.
+    ///
     /// @param open the namespaces in which objects can be created
     private record State(SortedMap<String, ObjectNode> maps, Set<String> open) {}
 
     private final NavigableMap<Long, State> states = new TreeMap<>();
 
-    /// The values in the data of all versions.
+    /// All values that any version of a ConfigMap has had in its `data`. Each value identifies one
+    /// write.
     private final Set<String> tokens = new TreeSet<>();
 
     ApiModel(SortedMap<Long, List<KeyEvent>> history) {
@@ -77,7 +81,9 @@ final class ApiModel {
                         .anyMatch(condition);
     }
 
-    /// @throws AssertionError if no client may see this
+    /// Checks one observation of a client.
+    ///
+    /// @throws AssertionError if the history does not allow the observation
     void check(ApiObservation observation) {
         boolean isRight = switch (observation) {
             case ApiObservation.Accepted(var write, var result, var period) -> isApplied(write, result, period);
@@ -136,7 +142,8 @@ final class ApiModel {
         return selected;
     }
 
-    /// Returns the differences between the lists of all revisions in a range.
+    /// Returns the events that a watch must deliver for a range of revisions, computed by comparing
+    /// the lists of consecutive revisions.
     private List<String> changes(String selector, long from, long through) {
         var events = new ArrayList<String>();
         states.subMap(from, false, through, true).forEach((revision, state) -> {

@@ -6,8 +6,11 @@ import io.althing.feature.kubernetes.object.Metadata;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a client has seen. Objects are ConfigMaps, named `NAMESPACE/NAME`.
+/// A result that a simulated client has observed. The objects are ConfigMaps, named
+/// `NAMESPACE/NAME`.
 sealed interface ApiObservation {
+    /// The range of revisions within which a request must have taken effect.
+    ///
     /// @param floor a revision that was committed before the request
     /// @param ceiling the newest revision when the response arrived
     record Period(long floor, long ceiling) {}
@@ -19,21 +22,27 @@ sealed interface ApiObservation {
         DELETE
     }
 
-    /// @param token is in the data of the version that this write makes, and in no earlier one
-    /// @param ifRevision the `resourceVersion` of an update or a deletion
+    /// A write that a client has sent.
+    ///
+    /// @param token a unique value that this write puts into the data, and that no earlier version
+    ///     contains
+    /// @param ifRevision the `resourceVersion` that an update or a deletion requires; 0 for none
     record Write(Verb verb, String name, String token, long ifRevision) {}
 
     record Accepted(Write write, ObjectNode result, Period period) implements ApiObservation {}
 
     record Refused(Write write, int code, Period period) implements ApiObservation {}
 
-    /// @param result null if it was not found
+    /// The result of a get.
+    ///
+    /// @param result the object; null if it was not found
     record Got(String name, @Nullable ObjectNode result, Period period) implements ApiObservation {}
 
-    /// All pages of a list.
+    /// The result of a list, with the items of all its pages.
     record Listed(String selector, long revision, List<ObjectNode> items, Period period) implements ApiObservation {}
 
-    /// The events of a watch after one revision, up to that of its last event or bookmark.
+    /// The events that a watch has delivered after the revision `from`, up to the revision
+    /// `through` of its last event or bookmark.
     record Watched(String selector, long from, long through, List<String> events) implements ApiObservation {}
 
     static String nameOf(ObjectNode object) {

@@ -12,7 +12,8 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Clients of the Kubernetes API that compete for a few objects, without the controllers of workloads.
+/// A simulator workload in which clients of the Kubernetes API compete for a few objects. The
+/// optional controllers are turned off.
 public final class ApiWorkload implements Workload {
     private static final int FIRST_CLIENT = 901;
 

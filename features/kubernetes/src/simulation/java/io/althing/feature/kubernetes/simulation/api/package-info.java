@@ -1,4 +1,5 @@
-/// Clients that write, list and watch objects, and the model that judges what they have seen.
+/// Simulated clients that write, list and watch objects, and the model against which their results
+/// are checked.
 @NullMarked
 package io.althing.feature.kubernetes.simulation.api;
 

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// What a simulated client has in one step: a member's own state, which may be old, and its API. Clients
-/// do not wait for responses; the next step sees what has happened.
+/// What a simulated client can use in one step: a member's local state, which may be stale, and
+/// that member's API. Clients do not wait for responses; they see the effects in a later step.
 record ClientView(LocalObjects local, ObjectApi api) {
     static final String NAMESPACE = "shop";
     private static final WriteOptions OPTIONS = WriteOptions.by("simulation");
 
-    /// Reads JSON with single quotes.
+    /// Parses JSON that is written with single quotes.
     static ObjectNode json(String text) {
         return ObjectJson.parseObject(text.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     }
@@ -27,7 +27,7 @@ record ClientView(LocalObjects local, ObjectApi api) {
         return local.list(type, NAMESPACE);
     }
 
-    /// Creates an object unless the member has it.
+    /// Creates an object, unless the member's local state already has it.
     void ensure(ApiResource type, String namespace, String name, String fields) {
         if (local.find(type, type.isNamespaced() ? namespace : "", name).isEmpty()) {
             ObjectNode object = json("{" + fields + "}")
@@ -38,7 +38,7 @@ record ClientView(LocalObjects local, ObjectApi api) {
         }
     }
 
-    /// Changes an object unless it has changed since it was read.
+    /// Updates an object. The update fails if the object has changed since it was read.
     void change(ApiResource type, ObjectNode object, String subresource, Consumer<ObjectNode> change) {
         ObjectNode copy = object.deepCopy();
         change.accept(copy);
@@ -55,7 +55,7 @@ record ClientView(LocalObjects local, ObjectApi api) {
     }
 
     private static void send(CompletableFuture<?> request) {
-        // A request that is lost or refused is made again, if it is still needed.
+        // Ignore failures: a later step repeats the request if it is still needed.
         request.exceptionally(_ -> null);
     }
 }

@@ -19,8 +19,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Users and nodes around the real controllers and the real scheduler. One node may fail until the faults
-/// are healed. A run ends only when the controllers have done all their work.
+/// A simulator workload that runs the real controllers and the real scheduler with simulated users
+/// and nodes. One node may be down until the faults are healed. A run ends only when the
+/// controllers have done all their work.
 public final class ControlPlaneWorkload implements Workload {
     private static final long STEP_NANOS_MAX = 500_000_000;
     private static final long CONVERGENCE_NANOS = TimeUnit.SECONDS.toNanos(100);

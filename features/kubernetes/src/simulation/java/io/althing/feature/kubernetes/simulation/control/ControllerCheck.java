@@ -29,7 +29,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Replays the history of all objects, and judges each change that a controller has made.
+/// Replays the history of all objects, and checks each change that a controller has made against
+/// the controllers' guarantees.
 final class ControllerCheck {
     private final ObjectCache objects = new ObjectCache(List.of(PODS, REPLICA_SETS, CONFIG_MAPS, NODES));
     private final LeaderTerms terms;
@@ -40,7 +41,7 @@ final class ControllerCheck {
     /// The indexes of the pods that have succeeded, by the `uid` of their Job.
     private final Map<String, List<String>> successes = new HashMap<>();
 
-    /// The revision at which a deletion began, by `uid`.
+    /// The revision at which the deletion of each object began, by `uid`.
     private final Map<String, Long> marked = new HashMap<>();
 
     private long revision;
@@ -51,7 +52,7 @@ final class ControllerCheck {
         this.deletedByUsers = deletedByUsers;
     }
 
-    /// Returns the number of changes.
+    /// Runs the check, and returns the number of changes that were checked.
     long run() {
         long changes = 0;
         for (var each : history.history().entrySet()) {
@@ -150,7 +151,7 @@ final class ControllerCheck {
         } else if (NODES.isKindOf(key)
                 && StatusConditions.isTrue(old.path("status"), "Ready")
                 && !StatusConditions.isTrue(current.path("status"), "Ready")) {
-            // Clocks drift by up to a tenth.
+            // Allow a margin of 15 %, because simulated clocks drift by up to 10 %.
             long ledMillis = TimeUnit.NANOSECONDS.toMillis(history.firstObservedNanos(revision)
                     - terms.before(revision).nanos());
             require(
@@ -181,7 +182,8 @@ final class ControllerCheck {
         List<String> finalizers = Metadata.finalizers(object);
         for (ObjectKey each : objects.dependents(Metadata.uid(object))) {
             ObjectNode dependent = Objects.requireNonNull(objects.get(each));
-            // A later dependent can come between the collector's decision and its write.
+            // Exempt dependents that changed after the deletion began. They can appear between the collector's
+            // decision and its write.
             boolean isEarlier = Metadata.revision(dependent) < marked.getOrDefault(Metadata.uid(object), 0L);
             require(
                     !isEarlier || !finalizers.contains("orphan") && !finalizers.contains("foregroundDeletion"),

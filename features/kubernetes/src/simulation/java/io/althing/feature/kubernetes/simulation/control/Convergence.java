@@ -23,14 +23,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What must hold some time after the last fault and the last change by a user.
+/// Checks that the controllers have reached the desired state, some time after the last fault and
+/// the last change by a user.
 final class Convergence {
     private static final List<ApiResource> KINDS = List.of(
             NAMESPACES, DEPLOYMENTS, REPLICA_SETS, PODS, CRON_JOBS, JOBS, CONFIG_MAPS, SERVICES, ENDPOINT_SLICES);
 
     private Convergence() {}
 
-    /// Returns something that the controllers have still to do.
+    /// Describes one piece of work that the controllers have not done yet. The result is empty if
+    /// they have converged.
     static Optional<String> openWork(ClientView view) {
         List<ObjectNode> all = KINDS.stream()
                 .flatMap(type -> view.local().list(type, "").stream())

@@ -14,11 +14,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Notes when the controllers of each term begin, and lets them sign what they create with their term.
+/// Records when the controllers of each term start, and annotates each object that they create with
+/// their term.
 final class LeaderTerms {
     private static final String ANNOTATION = "simulation/term";
 
-    /// @param revision that the new leader had applied, after all entries of earlier terms
+    /// The start of the controllers of one term.
+    ///
+    /// @param revision the revision that the new leader had applied, which includes all entries of
+    ///     earlier terms
     record Beginning(long term, long revision, long nanos) {}
 
     private final List<Beginning> beginnings = new ArrayList<>();
@@ -54,7 +58,7 @@ final class LeaderTerms {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    /// Returns the term of the controller that has created an object; 0 for a user's.
+    /// Returns the term of the controller that created an object; 0 if a user created it.
     static long creatorOf(JsonNode object) {
         return object.path("metadata").path("annotations").path(ANNOTATION).asLong();
     }

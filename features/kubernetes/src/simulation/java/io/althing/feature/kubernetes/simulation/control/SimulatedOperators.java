@@ -70,7 +70,7 @@ final class SimulatedOperators {
                 NAMESPACE,
                 "report",
                 "'spec':{'schedule':'@hourly','successfulJobsHistoryLimit':0,'jobTemplate':{'spec':{" + JOB + "}}}");
-        // An earlier time lets the CronJob miss one, which it makes up for at once.
+        // Set an earlier schedule time, so that the CronJob has missed a run and starts it at once.
         view.list(CRON_JOBS).stream()
                 .filter(each -> !each.path("status").has("lastScheduleTime"))
                 .forEach(each -> view.change(
@@ -142,7 +142,8 @@ final class SimulatedOperators {
         return references;
     }
 
-    /// A second deletion could change the policy of the first one.
+    /// Deletes an object unless it is already being deleted, because a second deletion could change
+    /// the policy of the first.
     private void deleteOnce(ClientView view, ApiResource type, ObjectNode object) {
         if (!Metadata.isDeleting(object)) {
             deleted.add(Metadata.uid(object));

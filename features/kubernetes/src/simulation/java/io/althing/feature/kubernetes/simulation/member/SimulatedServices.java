@@ -31,7 +31,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Gives each process of a member its API, for its controllers and for simulated clients.
+/// Creates the Kubernetes API for each incarnation of a simulated member, for its controllers and
+/// for simulated clients.
 public final class SimulatedServices implements SimMember.Provider {
     private static final UserInfo CLIENT = new UserInfo(ControllerContext.MEMBER, "client", List.of("system:masters"));
 
@@ -78,7 +79,8 @@ public final class SimulatedServices implements SimMember.Provider {
         return new Started(member.incarnation(), new ObjectService(objects, _ -> link));
     }
 
-    /// Runs the requests of clients in one process of a member, and drops them when that has ended.
+    /// Runs the requests of clients in one incarnation of a member, and drops them once that
+    /// incarnation has ended.
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     private record SimulatedLink(SimScheduler scheduler, SimMember member, int incarnation, RandomGenerator random)
             implements StoreLink {
