@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the effects of one step, and keeps this rule: a message that depends on a write leaves
-/// only after that write is durable.
+/// Collects the effects of one step, and enforces this rule: a message that depends on a write is
+/// sent only after that write is durable.
 ///
-/// Everything to be written in a step becomes one [RaftEffect.Persist], which carries the dependent
-/// messages. If the step writes nothing but an earlier write is still pending, they go with an
-/// empty one. If nothing is pending, they leave at once.
+/// All writes of a step become one [RaftEffect.Persist], which carries the dependent messages. If
+/// the step writes nothing but an earlier write is still pending, the messages are attached to an
+/// empty `Persist`. If no write is pending, they are sent at once.
 final class EffectBuffer {
     private final RaftLog log;
     private final List<LogEntry> entries = new ArrayList<>();
@@ -32,7 +32,7 @@ final class EffectBuffer {
     void write(List<LogEntry> appended) {
         if (!entries.isEmpty()
                 && appended.getFirst().index() <= entries.getLast().index()) {
-            // Replaced within the same step: the journal never needs the first version.
+            // The entries were replaced within this step, so the journal never needs their first version.
             entries.removeIf(logEntry -> logEntry.index() >= appended.getFirst().index());
         }
         entries.addAll(appended);
@@ -43,7 +43,7 @@ final class EffectBuffer {
         raftEffects.add(new RaftEffect.Send(to, raftMessage));
     }
 
-    /// Sends once everything written so far is durable.
+    /// Sends a message only after everything written so far is durable.
     void sendWhenDurable(MemberId to, RaftMessage raftMessage) {
         dependentMessages.add(new RaftEffect.Send(to, raftMessage));
     }
@@ -52,7 +52,7 @@ final class EffectBuffer {
         raftEffects.add(raftEffect);
     }
 
-    /// The sequence number that this step's write has, or will have.
+    /// Returns the sequence number that the write of the current step will get.
     long sequence() {
         return sequence + 1;
     }

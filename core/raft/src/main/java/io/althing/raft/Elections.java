@@ -21,7 +21,8 @@ final class Elections {
         this.winHandler = winHandler;
     }
 
-    /// The election timeout has passed.
+    /// Handles an election timeout: starts a pre-vote, if this member may campaign. The only voter
+    /// of a cluster skips the pre-vote.
     void timeout() {
         raftState.resetElectionTimeout();
         if (!mayCampaign()) {
@@ -31,7 +32,7 @@ final class Elections {
             if (!(raftState.role() instanceof RoleState.Candidate)) {
                 campaign(false, "the only voter");
             }
-            // Otherwise its own vote is being written, and no other vote is needed.
+            // If it is already a candidate, it only waits for its own vote to become durable.
             return;
         }
         TreeMap<MemberId, Boolean> votes = new TreeMap<>();
@@ -40,9 +41,9 @@ final class Elections {
         broadcast(new RaftMessage.VoteRequest(raftState.term() + 1, raftState.log.last(), true, false), false);
     }
 
-    /// The peer's port refuses connections. If the peer is the leader, this member stops refusing
-    /// other candidates for its sake, and waits for one heartbeat interval only instead of a whole
-    /// election timeout. A heartbeat from the leader undoes both.
+    /// Handles the report that a peer's port refuses connections. If that peer is the leader, this
+    /// member no longer rejects other candidates because of it, and shortens its own election
+    /// timeout to one or two heartbeat intervals. A heartbeat from the leader undoes both.
     void peerDown(MemberId peer) {
         if (peer.equals(raftState.leader())) {
             raftState.isLeaderDown = true;
@@ -60,19 +61,20 @@ final class Elections {
                 : "no message from the leader for " + silentMillis + " ms";
     }
 
-    /// Every way into an election checks this: learners may not campaign, nor may a member that is
-    /// installing a snapshot.
+    /// Returns whether this member may start an election. A learner may not, and neither may a
+    /// member that is installing a snapshot.
     ///
     /// A voter of the committed configuration may campaign even if its newest, uncommitted
-    /// configuration leaves it out: it may be the only member whose log can win (thesis §4.2.2). It
-    /// then leads until that configuration is committed.
+    /// configuration leaves it out, because it may be the only member whose log can win (thesis
+    /// §4.2.2). It then leads until that configuration is committed.
     private boolean mayCampaign() {
         boolean isVoter =
                 raftState.isVoter() || raftState.log.committedConfiguration().isVoter(raftState.self);
         return isVoter && !raftState.isInstalling && !(raftState.role() instanceof LeaderState);
     }
 
-    /// The leader transfers its leadership to this member (thesis §3.10).
+    /// Starts an election at once, because the leader is transferring its leadership to this member
+    /// (thesis §3.10).
     void timeoutNow() {
         if (mayCampaign() && !(raftState.role() instanceof RoleState.Candidate)) {
             campaign(true, "leadership transfer");
@@ -83,8 +85,8 @@ final class Elections {
         raftState.enterTerm(raftState.term() + 1);
         raftState.voteFor(raftState.self);
         raftState.resetElectionTimeout();
-        // The own vote counts, and the vote requests leave, once the write of this step is durable:
-        // so term, vote and the advertised end of the log cannot be lost.
+        // This member's own vote counts, and the vote requests are sent, only after this step's write is durable.
+        // So a crash cannot lose the term, the vote, or the end of the log that the requests report.
         raftState.become(new RoleState.Candidate(new TreeMap<>(), raftState.out.sequence()), reason);
         broadcast(new RaftMessage.VoteRequest(raftState.term(), raftState.log.last(), false, isTransfer), true);
     }
@@ -103,7 +105,8 @@ final class Elections {
         }
     }
 
-    /// Writes up to this number are durable; the own vote may be among them.
+    /// Handles the report that all writes up to this sequence number are durable. If they include
+    /// this member's vote for itself, that vote is now counted.
     void persisted(long sequence) {
         if (raftState.role() instanceof RoleState.Candidate(var votes, var ownVoteSequence)
                 && sequence >= ownVoteSequence) {
@@ -112,8 +115,8 @@ final class Elections {
         }
     }
 
-    /// Handles a vote request of the current term, or a pre-vote for any term. A later term has
-    /// been entered before this is called.
+    /// Handles a vote request for the current term, or a pre-vote request for any term. If a real
+    /// vote request has a higher term, the caller has already entered that term.
     void onRequest(MemberId from, RaftMessage.VoteRequest request) {
         boolean isVoteFree = request.isPreVote()
                 ? request.term() > raftState.term()
@@ -147,9 +150,10 @@ final class Elections {
                 : "has voted for " + raftState.nameOf(raftState.vote());
     }
 
-    /// Two members that lose their leader at the same moment and have equal logs would grant each
-    /// other's pre-vote, then vote for themselves, and both would lose. So the smaller id goes
-    /// first. This does not affect safety: a pre-vote binds nothing.
+    /// Returns whether to reject a pre-vote in order to break a tie. Two members with equal logs
+    /// that lose their leader at the same moment would grant each other's pre-vote. Each would then
+    /// vote for itself, and both would lose. So the member with the smaller id goes first. This
+    /// does not affect safety, because a pre-vote is not binding.
     private boolean isTieForSelf(MemberId from, RaftMessage.VoteRequest request) {
         return request.isPreVote()
                 && raftState.role() instanceof RoleState.PreCandidate
@@ -168,9 +172,9 @@ final class Elections {
         }
     }
 
-    /// A voter that heard from the leader within an election timeout refuses other candidates,
-    /// unless the leader itself started the election (a transfer). The leader's own requests are
-    /// never refused for this reason.
+    /// Returns whether to refuse a candidate because a leader is active: this member leads, or has
+    /// heard from the leader within an election timeout. The refusal does not apply to a leadership
+    /// transfer, or to a request from that leader itself.
     boolean hasActiveLeader(MemberId from, RaftMessage.VoteRequest request) {
         boolean isFresh = !raftState.isLeaderDown
                 && raftState.nowNanos - raftState.leaderContactNanos < raftState.options.electionTimeoutNanos();
@@ -224,7 +228,8 @@ final class Elections {
         Configuration configuration = raftState.log.configuration();
         boolean isIncoming = Quorum.isMajority(configuration.voters(), id -> isVote(votes, id, wanted));
         boolean isOutgoing = Quorum.isMajority(configuration.outgoing(), id -> isVote(votes, id, wanted));
-        // Lost as soon as one majority is lost; won only when both are won.
+        // In a joint configuration, winning needs both majorities, while a refusal by either majority loses the
+        // election.
         return wanted ? isIncoming && isOutgoing : isIncoming || (isOutgoing && configuration.isJoint());
     }
 

@@ -1,10 +1,12 @@
 package io.althing.raft;
 
-/// What a leader knows about one peer's log. Used by the leader's thread only.
+/// What the leader knows about one peer's log. Not thread-safe. The peer is in one of three states:
 ///
-/// PROBE: the match is unknown, and one message at a time looks for it. REPLICATE: the match is
-/// known, and messages are pipelined. SNAPSHOT: the peer needs entries that the log no longer has;
-/// nothing is sent until the snapshot has arrived or failed.
+/// - PROBE: the leader does not know where the two logs match, and searches with one message at a
+///   time.
+/// - REPLICATE: the match is known, and the leader sends entries without waiting for each reply.
+/// - SNAPSHOT: the peer needs entries that are already compacted. No entries are sent until the
+///   snapshot has arrived or failed.
 public final class FollowerProgress {
     public enum State {
         PROBE,
@@ -34,7 +36,8 @@ public final class FollowerProgress {
         return state;
     }
 
-    /// The highest index that is known to be durable at the peer and equal to the leader's.
+    /// Returns the highest index up to which the peer's log is known to be durable and equal to the
+    /// leader's log.
     public long matchIndex() {
         return matchIndex;
     }
@@ -44,7 +47,8 @@ public final class FollowerProgress {
         return nextIndex;
     }
 
-    /// The highest confirmation round the peer has acknowledged.
+    /// Returns the highest round of read confirmation that the peer has acknowledged; see
+    /// [PendingReads].
     public long ackedRound() {
         return ackedRound;
     }
@@ -57,8 +61,9 @@ public final class FollowerProgress {
         return isRecentlyActive;
     }
 
-    /// Whether it was active since the last check of the quorum, or in the interval before: right
-    /// after a check no peer has been active yet.
+    /// Returns whether the peer was active in the current or the previous interval between quorum
+    /// checks. The previous interval counts because, right after a check, no peer has been active
+    /// yet.
     boolean isReachable() {
         return isRecentlyActive || wasActiveBefore;
     }
@@ -68,20 +73,21 @@ public final class FollowerProgress {
         isRecentlyActive = isActive;
     }
 
-    /// The peer has responded to an append or a heartbeat.
+    /// Records that the peer has responded to an append or a heartbeat.
     void responded() {
         active(true);
         hasResponded = true;
     }
 
-    /// The connection to the peer broke.
+    /// Records that the connection to the peer has broken.
     void disconnected() {
         hasResponded = false;
         lost();
     }
 
-    /// Whether a snapshot is likely to arrive. For the check of the quorum, a peer also counts as
-    /// active before its first response, and for a while after its connection broke.
+    /// Returns whether a snapshot would probably reach the peer. This is stricter than being
+    /// active: for the quorum check, a peer also counts as active before its first response, and
+    /// for a while after its connection has broken.
     boolean canReceiveSnapshot() {
         return isRecentlyActive && hasResponded;
     }
@@ -104,7 +110,8 @@ public final class FollowerProgress {
         };
     }
 
-    /// Entries up to `lastIndex` were sent; while probing, an empty message counts too.
+    /// Records that entries up to `lastIndex` were sent. While probing, a message without entries
+    /// also counts as the one outstanding probe.
     public void sent(long lastIndex, int sizeBytes) {
         switch (state) {
             case PROBE -> isProbeSent = true;
@@ -126,7 +133,8 @@ public final class FollowerProgress {
         return isFetching;
     }
 
-    /// The peer's log durably matches up to `index`. Returns whether `matchIndex` has risen.
+    /// Records that the peer's log durably matches the leader's up to `index`. Returns whether
+    /// `matchIndex` has risen.
     public boolean matched(long index) {
         boolean hasRisen = index > matchIndex;
         matchIndex = Math.max(matchIndex, index);
@@ -144,18 +152,18 @@ public final class FollowerProgress {
         return hasRisen;
     }
 
-    /// The peer lacks the entry before the next one to send: the search for the match restarts, not
-    /// after `candidateIndex`.
+    /// Records that the peer has rejected an append, and restarts the search for the match at
+    /// `candidateIndex`.
     ///
-    /// This holds even below the known match. Otherwise a learner that lost its disk would reject
-    /// every message for ever.
+    /// This can lower `matchIndex`. Otherwise a learner that has lost its disk would reject every
+    /// message forever.
     public void rejected(long candidateIndex) {
         nextIndex = Math.max(1, candidateIndex + 1);
         matchIndex = Math.min(matchIndex, candidateIndex);
         becomeProbe();
     }
 
-    /// What was in flight is probably lost.
+    /// Assumes that all messages in flight are lost, so that their entries are sent again.
     public void lost() {
         if (state == State.REPLICATE) {
             nextIndex = matchIndex + 1;
@@ -188,7 +196,8 @@ public final class FollowerProgress {
         isFetching = false;
     }
 
-    /// The snapshot at `index` has arrived, or could not be sent.
+    /// Records the end of a snapshot transfer: either the snapshot at `index` was delivered, or it
+    /// could not be sent.
     public void snapshotEnded(long index, boolean isDelivered) {
         if (state == State.SNAPSHOT) {
             hasSnapshotFailed = !isDelivered;
@@ -196,8 +205,8 @@ public final class FollowerProgress {
                 nextIndex = Math.max(nextIndex, index + 1);
             }
             becomeProbe();
-            // The peer confirms once it has installed the snapshot; probing before that, or before
-            // the next heartbeat, is useless.
+            // Do not probe before the next heartbeat. The peer does not answer while it installs the snapshot, and
+            // confirms by itself afterwards.
             isProbeSent = true;
         }
     }

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a follower does with its leader's messages (Raft §5.3, §7).
+/// The follower's side of replication: handles appends, heartbeats and snapshots from the leader
+/// (Raft §5.3, §7), and forwards linearizable reads to it.
 final class FollowerReplication {
     private final RaftState raftState;
     private final TreeSet<Long> requestedReads = new TreeSet<>();
@@ -41,7 +42,8 @@ final class FollowerReplication {
         accept(from, request, request.entries());
     }
 
-    /// A late or repeated request: its entries up to the commit index are in this log already.
+    /// Handles a delayed or repeated append that starts below the commit index. Its entries up to
+    /// the commit index are already in this log, and are skipped.
     private void onAppendBelowCommit(MemberId from, RaftMessage.AppendRequest request) {
         List<LogEntry> entries = request.entries();
         int known = (int) Math.min(
@@ -100,7 +102,8 @@ final class FollowerReplication {
         onCommitIndex(committed.commitIndex());
     }
 
-    /// The leader is alive, and has committed up to this index of the follower's log.
+    /// Records contact with the leader, and commits this log up to the index that the leader
+    /// reports.
     private void onCommitIndex(long commitIndex) {
         raftState.onLeaderContact();
         if (!raftState.isInstalling) {
@@ -129,7 +132,8 @@ final class FollowerReplication {
                         : new RaftEffect.ReadRefused(reply.readId(), RefusalReason.NOT_LEADER));
     }
 
-    /// The term or the leader has changed: pending responses no longer count.
+    /// Refuses all reads that wait for the leader's answer, because the term or the leader has
+    /// changed.
     void leaderChanged() {
         for (long readId : requestedReads) {
             raftState.out.add(new RaftEffect.ReadRefused(readId, RefusalReason.LEADERSHIP_LOST));
@@ -146,12 +150,13 @@ final class FollowerReplication {
             return;
         }
         if (raftState.log.term(point.position().index()) == point.position().term()) {
-            // The log holds this point. Entries after it may be acknowledged and counted by the
-            // leader; installing the snapshot would drop them:
-            // 1. The leader (start 10) gets a late rejection from this member with a hint below 10.
-            // 2. It sends a snapshot at 18, though this member has acknowledged 20.
-            // 3. 20 is committed with this member's acknowledgement. Installing 18 drops it, and a
-            //    majority may now elect a leader without it.
+            // The log already contains the snapshot's last entry, so do not install it. Installing would drop later
+            // entries that the leader may have counted. For example:
+            // 1. The leader, whose log starts after 10, gets a delayed rejection from this member with a hint below
+            //    10.
+            // 2. It sends a snapshot at 18, although this member has acknowledged 20.
+            // 3. Entry 20 is committed with this member's acknowledgement. Installing the snapshot drops it, and a
+            //    majority can now elect a leader without it.
             commit(point.position().index());
             acknowledgeMatch(leader, point.position().index());
             return;
@@ -167,7 +172,8 @@ final class FollowerReplication {
         acknowledgeMatch(leader, point.position().index());
     }
 
-    /// Without this the leader would send the snapshot again.
+    /// Tells the leader that this log matches up to `index`. Without this reply, the leader would
+    /// send the snapshot again.
     private void acknowledgeMatch(@Nullable MemberId leader, long index) {
         if (leader != null && !leader.equals(raftState.self)) {
             reply(leader, 0, index);

@@ -25,7 +25,8 @@ final class InflightAppends {
         bytes += sizeBytes;
     }
 
-    /// Everything up to `index` is acknowledged.
+    /// Removes the requests whose entries are all acknowledged, given an acknowledgement up to
+    /// `index`.
     void acknowledge(long index) {
         while (!sent.isEmpty() && sent.peek().lastIndex <= index) {
             bytes -= sent.remove().sizeBytes;

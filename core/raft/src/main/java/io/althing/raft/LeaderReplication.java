@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// What a leader does: it appends, sends, counts and commits entries (Raft §5.3, §5.4), and
-/// confirms that it still leads.
+/// The leader's side of replication: appends entries, sends them to the peers, and commits them
+/// once a majority has them (Raft §5.3, §5.4). It also confirms its leadership for linearizable
+/// reads, and transfers it on request.
 final class LeaderReplication {
     private final RaftState raftState;
 
@@ -18,8 +19,8 @@ final class LeaderReplication {
         this.raftState = raftState;
     }
 
-    /// The election is won. An entry of the new term is appended at once, because only such entries
-    /// commit by counting (§5.4.2).
+    /// Makes this member the leader, and appends an empty entry of the new term. Entries of earlier
+    /// terms can be committed only together with such an entry (Raft §5.4.2).
     void becomeLeader() {
         LeaderState leaderState = new LeaderState(raftState.self, raftState.log, raftState.options, raftState.nowNanos);
         leaderState.applyConfiguration(raftState.log.configuration());
@@ -45,7 +46,8 @@ final class LeaderReplication {
         }
     }
 
-    /// Sends the entries that the peer lacks, as far as its window allows.
+    /// Sends the entries that the peer lacks, as far as the limits for unacknowledged messages
+    /// allow. Requests a snapshot or a read from the journal if the entries are not in memory.
     private void send(LeaderState leaderState, MemberId to, FollowerProgress peer) {
         while (!peer.isPaused()) {
             long next = peer.nextIndex();
@@ -87,7 +89,8 @@ final class LeaderReplication {
         peer.sent(previousIndex + entries.size(), sizeBytes);
     }
 
-    /// The journal has returned entries for a peer.
+    /// Sends entries to a peer after they have been read from the journal, if the peer still needs
+    /// them.
     void fetched(LeaderState leaderState, RaftInput.EntriesFetched fetched) {
         FollowerProgress peer = leaderState.peers.get(fetched.peer());
         if (peer == null || !peer.isFetching()) {
@@ -104,7 +107,8 @@ final class LeaderReplication {
         }
     }
 
-    /// The log may have been truncated and rewritten while the journal was read.
+    /// Returns the leading entries that are still in the log. The log may have been truncated and
+    /// rewritten while the journal was being read.
     private List<LogEntry> matchingPrefix(List<LogEntry> entries) {
         List<LogEntry> same = new ArrayList<>();
         for (LogEntry logEntry : entries) {
@@ -135,7 +139,7 @@ final class LeaderReplication {
             if (raftState.role() != leaderState) {
                 return;
             }
-            // A peer that acknowledges after the majority learns here that the entry is committed.
+            // If the peer acknowledges later than the majority, tell it now that the entry is committed.
             sendCommitIndex(from, peer);
             sendTimeoutNow(leaderState, from, peer);
         } else if (peer.state() != FollowerProgress.State.SNAPSHOT && reply.matchIndex() < peer.nextIndex()) {
@@ -156,8 +160,8 @@ final class LeaderReplication {
         confirmReads(leaderState);
     }
 
-    /// Raft §5.4.2: only entries of the current term commit by counting; earlier ones commit with
-    /// them (figure 8).
+    /// Advances the commit index to the highest entry that a majority has stored, but only if that
+    /// entry is of the current term. Earlier entries are committed with it (Raft §5.4.2, figure 8).
     void commit(LeaderState leaderState) {
         long reached = leaderState.reachedIndex();
         if (reached <= raftState.log.commitIndex() || raftState.log.term(reached) != raftState.term()) {
@@ -204,7 +208,8 @@ final class LeaderReplication {
                         configuration.encode())));
     }
 
-    /// Reads and writes that wait on a follower need not wait for the next append or heartbeat.
+    /// Announces the commit index to the peers at once, so that reads and writes on a follower need
+    /// not wait for the next append or heartbeat.
     private void sendCommitIndex(LeaderState leaderState) {
         leaderState.peers.forEach(this::sendCommitIndex);
     }
@@ -216,7 +221,8 @@ final class LeaderReplication {
         }
     }
 
-    /// At most the peer's known match: later entries in its log may come from another leader.
+    /// Returns the commit index to announce to a peer. It is capped at the peer's known match,
+    /// because later entries in the peer's log may come from another leader.
     private long committedAt(FollowerProgress peer) {
         return Math.min(raftState.log.commitIndex(), peer.matchIndex());
     }
@@ -233,7 +239,7 @@ final class LeaderReplication {
             FollowerProgress peer = each.getValue();
             heartbeat(leaderState, each.getKey(), peer);
             // At most one probe per heartbeat: a peer does not respond while it installs a
-            // snapshot, and there may be thousands of read rounds.
+            // snapshot, and reads can cause thousands of heartbeat replies.
             peer.probeAgain();
             boolean isUnacknowledged =
                     peer.state() == FollowerProgress.State.REPLICATE && peer.matchIndex() < peer.nextIndex() - 1;
@@ -243,8 +249,9 @@ final class LeaderReplication {
         }
     }
 
-    /// If the last message in flight was lost, the peer rejects this one and is probed. Nothing
-    /// else would reveal the loss.
+    /// Sends an empty append to a peer that has unacknowledged entries. If the last message was
+    /// lost, the peer rejects this one, and the leader sends the entries again. Nothing else would
+    /// reveal that loss.
     private void probeUnacknowledged(LeaderState leaderState, MemberId to, FollowerProgress peer) {
         if (peer.nextIndex() <= raftState.log.startIndex()) {
             // The entries before it were compacted meanwhile.
@@ -265,8 +272,8 @@ final class LeaderReplication {
         startRound(leaderState);
     }
 
-    /// Starts a round for the waiting reads, unless one is open or no entry of this term is
-    /// committed.
+    /// Starts a round of heartbeats to confirm the waiting reads. Does nothing if a round is in
+    /// progress, or if no entry of this term is committed yet.
     private void startRound(LeaderState leaderState) {
         if (leaderState.reads.isRoundOpen() || !leaderState.reads.isAnyWaiting() || !leaderState.hasCommittedInTerm()) {
             return;
@@ -311,7 +318,8 @@ final class LeaderReplication {
         }
     }
 
-    /// Thesis §3.10: the target starts its election once its log is complete.
+    /// Tells the target of a leadership transfer to start its election, as soon as it has the whole
+    /// log (thesis §3.10).
     private void sendTimeoutNow(LeaderState leaderState, MemberId to, FollowerProgress peer) {
         boolean isTarget = to.equals(leaderState.transferTarget) && !leaderState.isTimeoutNowSent;
         if (isTarget && peer.matchIndex() == raftState.log.lastIndex()) {

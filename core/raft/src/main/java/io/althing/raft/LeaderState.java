@@ -43,8 +43,8 @@ final class LeaderState implements RoleState {
         return RaftRole.LEADER;
     }
 
-    /// Follows the configuration: new members are probed from the end of the log; removed ones are
-    /// dropped.
+    /// Adjusts the list of peers to a new configuration. New members are probed from the end of the
+    /// log, and removed members are dropped.
     void applyConfiguration(Configuration configuration) {
         peers.keySet().retainAll(configuration.members());
         for (MemberId id : configuration.members()) {
@@ -86,7 +86,7 @@ final class LeaderState implements RoleState {
         return peer == null ? 0 : peer.matchIndex();
     }
 
-    /// The first entry that some peer may lack.
+    /// Returns the index of the first entry that at least one peer may lack.
     long firstMissingIndex() {
         long known = log.lastIndex();
         for (FollowerProgress peer : peers.values()) {
@@ -121,9 +121,9 @@ final class LeaderState implements RoleState {
         return isReached;
     }
 
-    /// Returns whether the leader and this voter together are a majority. Then the voter's request
-    /// itself proves that no later term had begun when it was sent, and a read needs no extra
-    /// round.
+    /// Returns whether the leader and the requester together are a majority. The requester's read
+    /// request then proves that no later leader had been elected when it was sent, so the read
+    /// needs no round of heartbeats.
     boolean isMajorityWith(MemberId requester) {
         return isQuorum(requester::equals);
     }
@@ -135,7 +135,8 @@ final class LeaderState implements RoleState {
         });
     }
 
-    /// Raft §8: a leader knows the commit index only after an entry of its own term is committed.
+    /// Returns whether an entry of this leader's term is committed. Only then does the leader know
+    /// the true commit index (Raft §8).
     boolean hasCommittedInTerm() {
         return log.commitIndex() >= firstIndexOfTerm;
     }

@@ -5,17 +5,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The leader's linearizable reads (thesis §6.4). Each read waits for a round of messages that
-/// starts after the read arrived and is acknowledged by a majority in this term. It may then be
-/// served at the commit index of the round's start.
+/// The linearizable reads that wait at the leader (thesis §6.4). Before it serves a read, the
+/// leader must confirm that it still leads. It does so with a *round*: heartbeats that are sent
+/// after the read arrived, and that a majority acknowledges in this term. The read may then be
+/// served at the commit index from the start of the round.
 ///
-/// Rounds are numbered by this leader within its term, so an old acknowledgement never confirms a
-/// newer read. A read that arrives during a round waits for the next one.
+/// The leader numbers the rounds of its term, so an old acknowledgement never confirms a newer
+/// read. A read that arrives during a round waits for the next round.
 ///
-/// A follower's read needs no round if the follower and the leader are a majority: it was requested
-/// in this term, so no later leader had been elected by then.
+/// A follower's read needs no round if that follower and the leader are a majority: the request was
+/// sent in this term, so no later leader had been elected by then.
 final class PendingReads {
-    /// A read and the follower that requested it; null for this member itself.
+    /// A read that waits for confirmation.
+    ///
+    /// @param requester the follower that forwarded the read; null if it is this member's own read
     record PendingRead(@Nullable MemberId requester, long readId) {}
 
     private List<PendingRead> waiting = new ArrayList<>();
@@ -23,7 +26,7 @@ final class PendingReads {
     private long round;
     private long roundCommitIndex;
 
-    /// The number of the newest round; every message of the leader carries it.
+    /// Returns the number of the newest round. Every append and heartbeat carries this number.
     long round() {
         return round;
     }
@@ -52,14 +55,14 @@ final class PendingReads {
         return roundCommitIndex;
     }
 
-    /// The open round is confirmed: returns its reads.
+    /// Ends the current round after a majority has confirmed it, and returns its reads.
     List<PendingRead> confirmed() {
         List<PendingRead> reads = inRound;
         inRound = new ArrayList<>();
         return reads;
     }
 
-    /// Leadership is lost: returns all reads; none of them may be served.
+    /// Removes and returns all reads after leadership is lost. None of them may be served.
     List<PendingRead> abandon() {
         List<PendingRead> reads = new ArrayList<>(inRound);
         reads.addAll(waiting);

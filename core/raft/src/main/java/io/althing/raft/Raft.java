@@ -26,7 +26,10 @@ public final class Raft {
     private final Elections elections;
     private final FollowerReplication followerReplication;
 
-    /// @param random a generator of its own, so that draws elsewhere do not change the elections
+    /// Creates the consensus state of the member `self` from what it has recovered from its disk.
+    ///
+    /// @param random a generator that nothing else uses, so that other code cannot influence the
+    ///     election timeouts
     /// @param nowNanos the current time on the monotonic clock that [#step] uses
     public Raft(
             MemberId self, RaftOptions options, RandomGenerator random, RecoveredState recoveredState, long nowNanos) {
@@ -210,9 +213,9 @@ public final class Raft {
                 : "leader " + raftState.nameOf(raftState.leader()) + " is alive";
     }
 
-    /// Replies to a sender of a lower term, so that it learns the current one. Otherwise, with
-    /// pre-vote and check-quorum, a leader of a lower term could stay without followers while this
-    /// member cannot win an election either.
+    /// Replies to a message from an earlier term, so that its sender learns the current term.
+    /// Otherwise, with pre-vote and check-quorum, the old leader could stay in office without this
+    /// member, while this member could not win an election either.
     private void rejectLowerTerm(MemberId from, RaftMessage raftMessage) {
         switch (raftMessage) {
             case RaftMessage.AppendRequest(var term, var previous, var entries, var commitIndex, var round) ->
@@ -383,7 +386,8 @@ public final class Raft {
         return null;
     }
 
-    /// The first entry that a peer may still need from this member; none if it does not lead.
+    /// Returns the index of the first entry that a peer may still need from this member, or
+    /// `Long.MAX_VALUE` if this member does not lead.
     private long firstMissingIndex() {
         return raftState.role() instanceof LeaderState leaderState ? leaderState.firstMissingIndex() : Long.MAX_VALUE;
     }
@@ -398,16 +402,19 @@ public final class Raft {
         return all;
     }
 
-    /// @param matchIndex the last entry that the peer is known to hold
-    /// @param isActive whether the peer was active recently
+    /// What the leader knows about one peer.
+    ///
+    /// @param matchIndex the index of the last entry that the peer is known to hold
+    /// @param isActive whether the peer has been active since the last quorum check
     public record PeerProgress(long matchIndex, boolean isActive) {}
 
-    /// State for operators and tests.
+    /// A snapshot of this member's consensus state.
     ///
-    /// @param leader null if unknown
-    /// @param vote null if none was cast in this term
-    /// @param durableIndex the last entry that is durable on this member
-    /// @param configurationIndex the entry that contains `configuration`, committed or not
+    /// @param leader the current leader; null if none is known
+    /// @param vote the member that this one has voted for in this term; null if it has not voted
+    /// @param durableIndex the index of the last entry that is durable on this member
+    /// @param configurationIndex the index of the entry that contains `configuration`, whether or
+    ///     not it is committed
     public record RaftStatus(
             MemberId self,
             RaftRole role,

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// What the caller must do after a step. Effects are executed in the order in which they are
 /// returned.
 public sealed interface RaftEffect {
-    /// Make `hardState` (if any) and `entries` durable, in this order and after all earlier ones,
-    /// then report [RaftInput.Persisted]. If the first entry's index is not past the journal's end,
-    /// everything from it on is replaced.
+    /// Write `hardState` (if any) and then `entries` to the journal, after all earlier writes.
+    /// Report [RaftInput.Persisted] once they are durable. If the journal already has an entry at
+    /// the first index, replace that entry and all later ones.
     ///
-    /// @param whenDurable messages to send only once this write is durable
+    /// @param whenDurable the messages to send only after this write is durable
     record Persist(long sequence, @Nullable HardState hardState, List<LogEntry> entries, List<Send> whenDurable)
             implements RaftEffect {
         public Persist {
@@ -24,12 +24,15 @@ public sealed interface RaftEffect {
         }
     }
 
-    /// Send at once; may be lost.
+    /// Send a message at once. It does not matter if it is lost.
     record Send(MemberId to, RaftMessage raftMessage) implements RaftEffect {}
 
-    /// These entries are committed: apply them. Contiguous with the previous commit, except that
-    /// entries before [RecoveredState#window] are left out: read them from the journal when a later one comes.
-    /// One always does, as a leader commits its whole log, which ends with an entry of its own term.
+    /// Apply these entries, which are now committed.
+    ///
+    /// They normally follow the previous `Commit` without a gap. After a restart, however, the
+    /// entries before [RecoveredState#window] are left out, and the caller must read them from the
+    /// journal when a later entry is committed. That always happens, because a leader commits an
+    /// entry of its own term.
     record Commit(List<LogEntry> entries) implements RaftEffect {
         public Commit {
             entries = List.copyOf(entries);
@@ -47,25 +50,30 @@ public sealed interface RaftEffect {
 
     record ReadRefused(long readId, RefusalReason reason) implements RaftEffect {}
 
-    /// Read entries from the journal for a peer that needs entries older than those in memory; then
-    /// report [RaftInput.EntriesFetched].
+    /// Read entries from the journal for a peer that needs entries older than those in memory, and
+    /// then report [RaftInput.EntriesFetched].
     record FetchEntries(MemberId peer, long fromIndex, int maxBytes) implements RaftEffect {}
 
-    /// The peer needs compacted entries: have a snapshot of the state machine sent to it, then
-    /// report [RaftInput.SnapshotSent].
+    /// Send a snapshot of the state machine to a peer that needs compacted entries, and then report
+    /// [RaftInput.SnapshotSent].
     ///
-    /// @param from the member that should send it: this one, or a follower that is up to date
-    /// @param indexMin the lowest index of a snapshot after which the log can continue
+    /// @param from the member that should send the snapshot: this member, or a follower that is up
+    ///     to date
+    /// @param indexMin the snapshot must reach at least this index, so that the leader's log can
+    ///     continue after it
     record SendSnapshot(MemberId to, MemberId from, long term, long indexMin) implements RaftEffect {}
 
     /// Install the received snapshot, restart the journal after it, then report
     /// [RaftInput.SnapshotInstalled].
     record InstallSnapshot(SnapshotMetadata point) implements RaftEffect {}
 
-    /// @param leader the leader of `term`, if known
+    /// This member's role, term or known leader may have changed.
+    ///
+    /// @param leader the leader of `term`; null if it is not known
     record RoleChanged(RaftRole role, long term, @Nullable MemberId leader) implements RaftEffect {}
 
-    /// This configuration is in force from `index` on. After a truncation this can be an older one.
+    /// This configuration is now in force, starting at the entry `index`. After the log was
+    /// truncated, it can be an older configuration again.
     record ConfigurationChanged(long index, Configuration configuration) implements RaftEffect {}
 
     /// An event for the operator's log.

@@ -3,7 +3,8 @@ package io.althing.raft;
 import io.althing.raft.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
-/// Events for the log of the operator. Nothing else depends on them.
+/// An event that Raft reports for the operator's log and for metrics. No part of the protocol
+/// depends on these events.
 public sealed interface RaftEvent {
     /// The role or the known leader has changed, or another pre-vote was started.
     ///

@@ -6,7 +6,7 @@ import io.althing.raft.membership.Configuration;
 import io.althing.raft.membership.MemberId;
 import java.util.List;
 
-/// Everything that can happen to a member.
+/// An event that the caller passes to [Raft#step].
 public sealed interface RaftInput {
     /// Only time has passed.
     record Tick() implements RaftInput {}
@@ -21,10 +21,12 @@ public sealed interface RaftInput {
         }
     }
 
-    /// @param id chosen by the proposer; returned with the answer
-    /// @param onlyInTerm refuse unless this member leads in exactly this term; 0 for any term. A
-    ///     proposal for the leader of one term is then never appended in a later one, so it can
-    ///     safely be proposed again.
+    /// One command for the log.
+    ///
+    /// @param id chosen by the proposer, and returned with the answer
+    /// @param onlyInTerm the proposal is refused unless this member leads in exactly this term; 0
+    ///     allows any term. A proposal that is bound to a term can never be appended in a later
+    ///     one, so the proposer can safely retry it once that term is over
     record Proposal(long id, long onlyInTerm, byte[] payload) {}
 
     /// A linearizable read. Answered with [RaftEffect.ReadReady] or [RaftEffect.ReadRefused].
@@ -60,8 +62,8 @@ public sealed interface RaftInput {
     /// The snapshot of [RaftEffect.InstallSnapshot] is installed durably, in store and journal.
     record SnapshotInstalled(SnapshotMetadata point) implements RaftInput {}
 
-    /// Changes the members to `target`, through a joint configuration when more than one voter
-    /// differs (thesis §4.3).
+    /// Asks the leader to change the members to `target`. If more than one voter differs, the
+    /// change goes through a joint configuration (thesis §4.3).
     record ChangeConfiguration(long proposalId, Configuration target) implements RaftInput {
         public ChangeConfiguration {
             if (target.isJoint()) {

@@ -1,17 +1,19 @@
 package io.althing.raft;
 
-/// Limits and times of one member.
+/// The timeouts and the size limits of one member's Raft.
 ///
-/// @param electionTimeoutNanos T; each timeout is drawn at random from [T, 2T)
-/// @param heartbeatNanos at most a fifth of T
-/// @param isFreshStart draw the first timeout from [T/10, T/5), so that a starting cluster need not
-///     wait for a whole one
-/// @param appendMaxBytes limit on the entries of one AppendRequest
-/// @param inflightMaxMessages limit on unacknowledged AppendRequests per peer
-/// @param inflightMaxBytes limit on unacknowledged bytes per peer
-/// @param uncommittedMaxBytes above this, proposals are refused as OVERLOADED
-/// @param windowMaxBytes applied entries kept in memory for peers; older ones are read from the
-///     journal
+/// @param electionTimeoutNanos the base election timeout T. Each actual timeout is random, from T
+///     to 2T
+/// @param heartbeatNanos the time between heartbeats; at most a fifth of T
+/// @param isFreshStart whether the first timeout after a start is only T/10 to T/5, so that a
+///     starting cluster elects a leader quickly
+/// @param appendMaxBytes the maximum size of the entries in one AppendRequest
+/// @param inflightMaxMessages the maximum number of unacknowledged AppendRequests per peer
+/// @param inflightMaxBytes the maximum number of unacknowledged bytes per peer
+/// @param uncommittedMaxBytes while this many bytes are uncommitted, proposals are refused as
+///     OVERLOADED
+/// @param windowMaxBytes how many bytes of entries are kept in memory for peers after they are
+///     applied. Older entries are read from the journal
 public record RaftOptions(
         long electionTimeoutNanos,
         long heartbeatNanos,
@@ -31,7 +33,7 @@ public record RaftOptions(
         }
     }
 
-    /// Returns these times with limits that suit a server.
+    /// Returns options with these timeouts, and with the size limits that a server uses.
     public static RaftOptions withTimes(long electionTimeoutNanos, long heartbeatNanos) {
         return new RaftOptions(
                 electionTimeoutNanos, heartbeatNanos, true, 1 << 20, 256, 16L << 20, 64L << 20, 32L << 20);

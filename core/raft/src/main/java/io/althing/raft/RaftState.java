@@ -30,7 +30,8 @@ final class RaftState {
     /// then on, this member refuses other candidates.
     long leaderContactNanos;
 
-    /// The leader's port refuses connections, and no message came from it since.
+    /// Whether the leader's port has refused a connection, and no message has come from the leader
+    /// since.
     boolean isLeaderDown;
 
     boolean isInstalling;
@@ -49,8 +50,8 @@ final class RaftState {
         this.random = random;
         this.log = log;
         this.out = new EffectBuffer(log);
-        // Entries may be applied, and the store flushed, before the own journal holds their term.
-        // This member did not vote in that term: its vote would be in the journal.
+        // The store can be flushed with entries whose term this member's journal does not hold yet. This member
+        // cannot have voted in that term, because its vote would be in the journal.
         boolean isTermAhead = log.last().term() > hardState.term();
         this.term = isTermAhead ? log.last().term() : hardState.term();
         this.vote = isTermAhead ? null : hardState.vote();
@@ -65,7 +66,7 @@ final class RaftState {
         return random.nextLong(boundNanos);
     }
 
-    /// Returns what the reasons of events call the member.
+    /// Returns the name of a member, for the reasons in events.
     String nameOf(@Nullable MemberId id) {
         return id == null ? "(unknown)" : names.apply(id);
     }
@@ -93,7 +94,7 @@ final class RaftState {
         };
     }
 
-    /// Raft §5.1: terms only rise; a new one starts without a vote.
+    /// Enters a higher term, in which this member has not voted yet (Raft §5.1).
     void enterTerm(long newTerm) {
         RaftInvariant.check(newTerm > term, "terms only rise", term, newTerm);
         term = newTerm;
@@ -109,7 +110,7 @@ final class RaftState {
         }
     }
 
-    /// The only method that changes the role.
+    /// Changes the role, and reports the change. No other method may change the role.
     void become(RoleState next, String reason) {
         RaftRole from = roleState.name();
         RaftInvariant.check(
@@ -129,7 +130,7 @@ final class RaftState {
         out.add(new RaftEffect.Report(raftEvent));
     }
 
-    /// Follows a leader of this term, or waits for one.
+    /// Becomes a follower of this leader, or a follower without a leader if `leader` is null.
     void becomeFollower(@Nullable MemberId leader, String reason) {
         boolean isSame = roleState instanceof RoleState.Follower(var known) && Objects.equals(known, leader);
         if (!isSame) {
@@ -137,8 +138,8 @@ final class RaftState {
         }
     }
 
-    /// Raft §9.3 and thesis §3.4: every timeout is drawn at random from [T, 2T), or split votes
-    /// would repeat.
+    /// Restarts the election timer with a random timeout from T to 2T. Without randomness, split
+    /// votes would repeat (Raft §9.3, thesis §3.4).
     void resetElectionTimeout() {
         long timeoutNanos = options.electionTimeoutNanos();
         electionDeadlineNanos = nowNanos + timeoutNanos + random(timeoutNanos);
@@ -150,7 +151,8 @@ final class RaftState {
         resetElectionTimeout();
     }
 
-    /// Waits only as long as a live leader needs to send a heartbeat.
+    /// Shortens the election timeout to between one and two heartbeat intervals, which is long
+    /// enough for a live leader to send a heartbeat.
     void shortenElectionTimeout() {
         long heartbeatNanos = options.heartbeatNanos();
         electionDeadlineNanos = Math.min(electionDeadlineNanos, nowNanos + heartbeatNanos + random(heartbeatNanos));

@@ -8,14 +8,18 @@ import java.util.List;
 /// The state that a member finds on its disk when it starts.
 ///
 /// @param hardState the last durable term and vote
-/// @param start entries up to this point are compacted and exist in the state machine only
-/// @param terms the terms of all entries after `start`, as ascending runs; empty if there are none
-/// @param lastIndex index of the last entry, or that of `start`
-/// @param configurations every CONFIGURATION entry after `start`, ascending, committed or not
-/// @param appliedIndex the last entry that the state machine has applied durably; everything up to
-///     it is committed
-/// @param window the entries from `appliedIndex + 1` to `lastIndex`. It may begin later, with the last
-///     entry at the latest: see [RaftEffect.Commit]
+/// @param start the position up to which the log is compacted. Those entries exist only as state in
+///     the state machine
+/// @param terms the terms of all entries after `start`, in ascending order; empty if there are no
+///     entries
+/// @param lastIndex the index of the last entry, or that of `start` if there is none
+/// @param configurations all CONFIGURATION entries after `start`, in ascending order, whether or
+///     not they are committed
+/// @param appliedIndex the last entry that the state machine has durably applied. All entries up to
+///     it are committed
+/// @param window the entries to keep in memory, normally from `appliedIndex + 1` to `lastIndex`.
+///     The list may start later, but must then include at least the last entry: see
+///     [RaftEffect.Commit]
 public record RecoveredState(
         HardState hardState,
         SnapshotMetadata start,

@@ -32,7 +32,8 @@ sealed interface RoleState permits RoleState.Follower, RoleState.PreCandidate, R
         }
     }
 
-    /// Requests pre-votes: whether it would be elected, without changing anything (thesis §9.6).
+    /// Asks the voters whether they would elect this member, without raising any term (thesis
+    /// §9.6).
     record PreCandidate(TreeMap<MemberId, Boolean> votes) implements RoleState {
         @Override
         public RaftRole name() {
@@ -40,9 +41,10 @@ sealed interface RoleState permits RoleState.Follower, RoleState.PreCandidate, R
         }
     }
 
-    /// Has voted for itself and requests votes. Its own vote counts once it is durable.
+    /// Has voted for itself, and asks the others for their votes. Its own vote counts only once it
+    /// is durable.
     ///
-    /// @param ownVoteSequence the write that makes the own vote durable
+    /// @param ownVoteSequence the sequence number of the write that contains its own vote
     record Candidate(TreeMap<MemberId, Boolean> votes, long ownVoteSequence) implements RoleState {
         @Override
         public RaftRole name() {

@@ -20,7 +20,9 @@ public enum EntryKind {
         return code;
     }
 
-    /// @throws IllegalArgumentException for a code this version does not know
+    /// Returns the kind with this code.
+    ///
+    /// @throws IllegalArgumentException if this version does not know the code
     public static EntryKind of(int code) {
         return switch (code) {
             case 0 -> NOOP;

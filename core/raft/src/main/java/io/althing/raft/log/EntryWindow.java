@@ -21,7 +21,7 @@ final class EntryWindow {
         return firstIndex;
     }
 
-    /// One past the last entry.
+    /// Returns the index after the last entry.
     long endIndex() {
         return firstIndex + size;
     }
@@ -86,8 +86,8 @@ final class EntryWindow {
         firstIndex = nextIndex;
     }
 
-    /// Returns entries from `fromIndex` to before `toIndex`: at least one if there is one, then up
-    /// to `maxBytes`.
+    /// Returns the entries from `fromIndex` (inclusive) to `toIndex` (exclusive), up to a total
+    /// size of `maxBytes`. The first entry is returned even if it is larger.
     List<LogEntry> slice(long fromIndex, long toIndex, long maxBytes) {
         List<LogEntry> entries = new ArrayList<>();
         long taken = 0;

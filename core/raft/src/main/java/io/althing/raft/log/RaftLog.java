@@ -6,13 +6,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 
-/// The log as consensus needs it: the terms of all entries, the newest entries in memory, and the
-/// applied, committed and durable index.
+/// Raft's in-memory view of the log: the terms of all entries, the newest entries themselves (the
+/// *window*), and the applied, commit and durable indexes.
 ///
-/// Always `start <= applied <= commit <= last`, and `durable <= last`. Everything above `applied`
-/// is in memory, except for what a start has left in the journal.
+/// It always holds that `start <= applied <= commit <= last` and `durable <= last`. All entries
+/// after `applied` are in the window, except that a restart may leave the older ones of them in the
+/// journal.
 public final class RaftLog {
-    /// Entries handed to the journal and not yet reported durable.
+    /// A write that was handed to the journal, and has not yet been reported as durable.
     private static final class Pending {
         final long sequence;
         long lastIndex;
@@ -38,7 +39,9 @@ public final class RaftLog {
     private long commitIndex;
     private long appliedIndex;
 
-    /// @param applied the last entry that is applied, and therefore committed
+    /// Creates the log from the state that was recovered at a start.
+    ///
+    /// @param applied the index of the last applied entry, which is therefore also committed
     public RaftLog(
             SnapshotMetadata start,
             List<TermRun> terms,
@@ -87,7 +90,7 @@ public final class RaftLog {
         return appliedIndex;
     }
 
-    /// This member's own disk holds the log up to here.
+    /// Returns the index up to which the log is durable on this member's own disk.
     public long durableIndex() {
         return durableIndex;
     }
@@ -117,7 +120,8 @@ public final class RaftLog {
         return configurationIndex() > commitIndex;
     }
 
-    /// Returns the term at an index from the start to the end of the log, or -1 outside.
+    /// Returns the term of the entry at this index, or -1 if the index is before the start or after
+    /// the end of the log.
     public long term(long index) {
         if (index < startIndex() || index > lastIndex) {
             return -1;
@@ -130,8 +134,8 @@ public final class RaftLog {
         return start.position().term();
     }
 
-    /// Returns the last position not after `limit` whose term is not above `limit`'s. This is the
-    /// best guess of a position that this log shares with another log that has `limit`.
+    /// Returns the last position in this log whose index and term are both at most those of
+    /// `limit`. This is the best guess of where this log matches another log that contains `limit`.
     public LogPosition lastNotAbove(LogPosition limit) {
         long index = Math.min(limit.index(), lastIndex);
         while (index > startIndex() && term(index) > limit.term()) {
@@ -141,8 +145,9 @@ public final class RaftLog {
         return new LogPosition(term(index), index);
     }
 
-    /// Like [#lastNotAbove], for a peer whose log must be brought up to this one: returns an index
-    /// before the start if the logs can only match in the compacted part.
+    /// Returns the index at which the leader should next probe a peer whose hint is `limit`. It
+    /// works like [#lastNotAbove], but returns an index before the start of this log if the two
+    /// logs can match only in the compacted part.
     public long lastIndexThatMayMatch(LogPosition limit) {
         if (limit.index() < startIndex()) {
             return limit.index();
@@ -160,8 +165,8 @@ public final class RaftLog {
         return startIndex() + 1;
     }
 
-    /// Appends entries. The first follows directly on an entry of this log; conflicting entries are
-    /// replaced.
+    /// Appends entries. The first must directly follow an entry of this log. Any existing entries
+    /// from its index on are replaced.
     public void append(List<LogEntry> entries) {
         long firstIndex = entries.getFirst().index();
         require(firstIndex > commitIndex, "a committed entry would be replaced");
@@ -191,15 +196,14 @@ public final class RaftLog {
         }
         lastIndex = fromIndex - 1;
         durableIndex = Math.min(durableIndex, lastIndex);
-        // Entries that were handed to the journal and are truncated here must never count as
-        // durable, even if the same entries are appended again later: the journal will have
-        // replaced them by then, and may lose the second copy.
+        // Truncated entries that are still being written must never count as durable, even if the same entries are
+        // appended again. By then the journal has replaced them, and a crash may lose the second copy.
         for (Pending write : pending) {
             write.lastIndex = Math.min(write.lastIndex, lastIndex);
         }
     }
 
-    /// The journal was given everything up to the end of the log under this number.
+    /// Records that the write with this sequence number covers the log up to its current end.
     public void handedToJournal(long sequence) {
         pending.add(new Pending(sequence, lastIndex));
     }
@@ -208,12 +212,12 @@ public final class RaftLog {
         return !pending.isEmpty();
     }
 
-    /// All writes up to this number are durable.
+    /// Records that all writes up to this sequence number are durable.
     public void persisted(long sequence) {
         while (!pending.isEmpty() && pending.peek().sequence <= sequence) {
             durableIndex = Math.max(durableIndex, pending.remove().lastIndex);
         }
-        // A truncation that is not durable yet still reduces what an earlier write made durable.
+        // This holds because a truncation lowers the durable index at once, even before it is written.
         require(durableIndex <= lastIndex, "durable beyond the end");
     }
 
@@ -228,7 +232,9 @@ public final class RaftLog {
         return committed;
     }
 
-    /// @param neededFrom the first entry that a peer may still need from this member
+    /// Records that the entries up to `index` are applied, and drops old entries from memory.
+    ///
+    /// @param neededFrom the index of the first entry that a peer may still need from this member
     public void applied(long index, long neededFrom) {
         require(index <= commitIndex, "an uncommitted entry was applied");
         appliedIndex = Math.max(appliedIndex, index);
@@ -237,8 +243,9 @@ public final class RaftLog {
         }
     }
 
-    /// Entries that all peers have are kept only for a moment, in case another member becomes the
-    /// leader. Objects that live long before they are dropped cost the most in garbage collection.
+    /// Returns the current size limit of the window. Entries that all peers already have are kept
+    /// only briefly, in case another member becomes leader. Keeping more would be costly, because
+    /// medium-lived objects cause the most work for the garbage collector.
     private long windowBytes(long neededFrom) {
         return window.firstIndex() < neededFrom ? Math.min(KNOWN_MAX_BYTES, windowMaxBytes) : windowMaxBytes;
     }
@@ -252,13 +259,13 @@ public final class RaftLog {
         return window.get(index);
     }
 
-    /// Returns entries in memory from `fromIndex` on: at least one if there is one, then up to
-    /// `maxBytes`.
+    /// Returns the entries in memory from `fromIndex` on, up to a total size of `maxBytes`. The
+    /// first entry is returned even if it is larger.
     public List<LogEntry> slice(long fromIndex, long maxBytes) {
         return window.slice(fromIndex, lastIndex + 1, maxBytes);
     }
 
-    /// The journal was compacted: the log starts after `point`.
+    /// Records that the journal was compacted, so that the log now starts after `point`.
     public void compacted(SnapshotMetadata point) {
         long index = point.position().index();
         if (index <= startIndex()) {
@@ -294,7 +301,7 @@ public final class RaftLog {
         }
     }
 
-    /// A snapshot replaces the whole log.
+    /// Discards the whole log, and restarts it after an installed snapshot.
     public void restart(SnapshotMetadata point) {
         long index = point.position().index();
         require(index >= commitIndex, "a snapshot would remove committed entries");
@@ -304,8 +311,7 @@ public final class RaftLog {
         configurations.add(new ConfigurationAt(index, point.configuration()));
         window.clear(index + 1);
         lastIndex = index;
-        // Pending writes stay pending: a vote may be among them, and no message that depends on it
-        // may leave earlier.
+        // Keep the pending writes: one of them may contain a vote, and messages that depend on it must still wait.
         for (Pending write : pending) {
             write.lastIndex = Math.min(write.lastIndex, index);
         }

@@ -5,8 +5,9 @@ import java.util.Collection;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
-/// Majorities of a set of voters. A joint decision needs the majority of both sets. An empty set
-/// agrees with everything, so a simple configuration is a joint one with an empty outgoing set.
+/// Computes majorities of a set of voters. A decision in a joint configuration needs a majority of
+/// both of its sets. An empty set agrees with everything, so an ordinary configuration can be
+/// treated as a joint one with no outgoing voters.
 public final class Quorum {
     private Quorum() {}
 
@@ -21,7 +22,7 @@ public final class Quorum {
             indexes[i++] = index.applyAsLong(voter);
         }
         Arrays.sort(indexes);
-        // Sorted ascending, everything from here on is a majority: n - (n/2 + 1).
+        // In ascending order, the last n/2 + 1 voters are a majority, and all have reached this index.
         return indexes[indexes.length - (indexes.length / 2 + 1)];
     }
 
