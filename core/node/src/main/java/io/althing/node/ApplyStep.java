@@ -3,20 +3,23 @@ package io.althing.node;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Names a command in the log, or what one state machine does when that command ends a lease. Its text
-/// is the value of `--skip-command`.
+/// Identifies a step of applying the log: either a whole command, or one module's handling of a
+/// lease that the command ends. The text form is the value of the flag `--skip-command`.
 ///
-/// @param position of the command in its entry, from 0
-/// @param check derived from the entry, so that a mistyped step, or a step of another cluster, names
-///     nothing
-/// @param module the number of the state machine that handles the end of the lease; 0 for the whole
-///     command
-/// @param lease 0 for the whole command
+/// @param index the index of the log entry
+/// @param position the position of the command in that entry, counted from 0
+/// @param check a checksum of the entry, so that a mistyped value, or a value from another cluster,
+///     matches nothing
+/// @param module the number of the state machine module that handles the end of the lease; 0 for
+///     the whole command
+/// @param lease the id of the lease that ends; 0 for the whole command
 public record ApplyStep(long index, int position, int check, int module, long lease) {
     private static final Pattern TEXT =
             Pattern.compile("(\\d{1,18}):(\\d{1,9}):(\\p{XDigit}{1,8})(?::(\\d{1,3}):(\\p{XDigit}{1,16}))?");
 
-    /// @throws IllegalArgumentException if [#toString] does not return such a text
+    /// Parses the text form that [#toString] returns.
+    ///
+    /// @throws IllegalArgumentException if the text is not in that form
     public static ApplyStep parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {

@@ -14,23 +14,23 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// How a member joined its cluster: as one of the initial members, or added to a running cluster.
-/// Stored on the first start; the flags are not read again.
+/// Records how a member joined its cluster: as one of the initial members, or by being added to a
+/// running cluster. It is stored at the first start, and later starts use it instead of the flags.
 ///
-/// @param initialMembers the initial members of a new cluster; for a joining member, the members it
-///     was started with, itself among them
+/// @param initialMembers for a new cluster, its initial members. For a joining member, the members
+///     that it was started with, including itself
 /// @param replacedMember the member that this one replaces, if it was started with that member's
-///     flags; else null
+///     flags; otherwise null
 public record BootstrapInfo(
         boolean isInitialMember,
         List<MemberOptions.InitialMember> initialMembers,
         @Nullable ReplacedMember replacedMember) {
-    /// The member whose place the new one takes.
+    /// Identifies the member that this member replaces.
     public record ReplacedMember(long clusterId, MemberId member) {}
 
-    /// All initial members start from the same state without communication: their stores hold the
-    /// initial members, as if the first log entry had added them. A joining member receives a
-    /// snapshot instead.
+    /// The log position at which every initial member starts. Each of them builds the same store
+    /// independently, as if the first log entry had added all initial members. A joining member
+    /// receives a snapshot instead.
     private static final LogPosition INITIAL_POSITION = new LogPosition(1, 1);
 
     public BootstrapInfo {
@@ -59,7 +59,8 @@ public record BootstrapInfo(
                 .orElse(List.of());
     }
 
-    /// A joining member has no voters until it receives a configuration.
+    /// Returns the Raft configuration that this member starts with. For a joining member it is
+    /// empty, until the member receives one from the leader.
     public Configuration configuration() {
         return Configuration.of(isInitialMember ? members() : Set.of());
     }
@@ -69,12 +70,13 @@ public record BootstrapInfo(
         return new SnapshotMetadata(isInitialMember ? INITIAL_POSITION : LogPosition.ZERO, configuration());
     }
 
-    /// Returns whether a store with this applied index may not contain any log entry yet.
+    /// Returns whether a store with this applied index is still empty or only bootstrapped, and so
+    /// has applied no real log entry.
     public static boolean isInitialIndex(long appliedIndex) {
         return appliedIndex <= INITIAL_POSITION.index();
     }
 
-    /// The initial members, before any of them has published its data.
+    /// Returns the records of the initial members as they are before any of them has started.
     public List<MemberRecord> initialMemberRecords() {
         return initialMembers.stream()
                 .map(initialMember -> MemberRecord.notStarted(

@@ -1,28 +1,33 @@
 package io.althing.node;
 
-/// How the cluster's time relates to the wall clocks, as one member sees it. All values are
-/// milliseconds. Differences of up to [#TOLERANCE_MILLIS] are reported as 0.
+/// Describes how the cluster time relates to the members' wall clocks, as one member sees it. The
+/// *cluster time* is the time that the leader writes into log entries. All values are in
+/// milliseconds, and differences up to [#TOLERANCE_MILLIS] are reported as 0.
 ///
-/// @param clusterMillis the cluster's time, since 1970
-/// @param behindMillis how far the cluster's time is behind the clocks of a majority: a jump that is
-///     held back. Negative if it is ahead of them
-/// @param holdMillis how much longer that jump is held back
-/// @param ownErrorMillis how far this member's clock is ahead of the majority's; negative if behind
+/// @param clusterMillis the cluster time, since 1970
+/// @param behindMillis how far the cluster time is behind the clocks of a majority, because it has
+///     not yet followed a jump of those clocks. Negative if the cluster time is ahead
+/// @param holdMillis how much longer the cluster waits before it follows that jump
+/// @param ownErrorMillis how far this member's clock is ahead of the majority's; negative if it is
+///     behind
 public record ClockStatus(long clusterMillis, long behindMillis, long holdMillis, long ownErrorMillis) {
-    /// A larger difference is a jump. A smaller one is corrected gradually.
+    /// The largest difference between clocks that is corrected gradually. A larger difference
+    /// counts as a jump.
     public static final long TOLERANCE_MILLIS = 1_000;
 
-    /// The time of day by the clocks of a majority, since 1970.
+    /// Returns the current time by the clocks of a majority, in milliseconds since 1970.
     public long majorityMillis() {
         return clusterMillis + behindMillis;
     }
 
-    /// Returns the cluster's time at which a time that a client has named will come. Where the
-    /// client's clock is not known, the result is the later of the two possible ones.
+    /// Converts a point in time that a client has specified, such as a deadline, into cluster time.
+    /// The two differ only after the members' clocks have jumped. If it is unknown whether the
+    /// client's clock has jumped too, the later of the two possible results is returned.
     ///
-    /// @param clientMillis since 1970; 0 and negative values are returned as they are
-    /// @param clientNowMillis what the client's clock showed when it sent the request; 0 if unknown.
-    ///     It tells whether that clock has jumped with those of the members
+    /// @param clientMillis the point in time, in milliseconds since 1970. 0 and negative values are
+    ///     returned unchanged
+    /// @param clientNowMillis what the client's clock showed when it sent the request; 0 if
+    ///     unknown. It reveals whether that clock has jumped with the members' clocks
     public long toClusterMillis(long clientMillis, long clientNowMillis) {
         boolean hasJumped = clientNowMillis <= 0
                 ? behindMillis < 0

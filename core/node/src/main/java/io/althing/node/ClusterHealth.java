@@ -2,25 +2,31 @@ package io.althing.node;
 
 import java.util.List;
 
-/// Which members are alive and caught up, as the leader sees it. If no leader responds, it is the
-/// view of the member that was asked: the members that it has a connection to are alive, and none is
-/// caught up.
+/// Reports which members are alive and caught up, as the leader sees it. If no leader responds, the
+/// member that was asked gives its own view: the members that it is connected to count as alive,
+/// and none counts as caught up.
 ///
-/// @param leaderId 0 if no leader responded
-/// @param members voters and learners, with the leader, by id
+/// @param leaderId the id of the leader; 0 if no leader responded
+/// @param members all voters and learners, including the leader, sorted by id
 public record ClusterHealth(long leaderId, long term, List<MemberHealth> members) {
-    /// The default of `MaxTrailingLogs` in Consul's autopilot.
+    /// The number of committed entries that a member may lack and still count as caught up. It is
+    /// the default of `MaxTrailingLogs` in Consul's autopilot.
     public static final long TRAILING_ENTRIES_MAX = 250;
 
     public ClusterHealth {
         members = List.copyOf(members);
     }
 
-    /// @param isAlive whether it is connected, and has responded within the election timeout
-    /// @param isCaughtUp whether it is alive, and lacks at most [#TRAILING_ENTRIES_MAX] committed
-    ///     entries
-    /// @param lastContactMillis the time since its last message, or since the start of the observer
-    /// @param matchIndex the last entry that it is known to hold; 0 if that is unknown
+    /// The health of one member.
+    ///
+    /// @param isAlive whether the member is connected, and has responded within the election
+    ///     timeout
+    /// @param isCaughtUp whether the member is alive, and lacks at most [#TRAILING_ENTRIES_MAX]
+    ///     committed entries
+    /// @param lastContactMillis the time since the member's last message or, if there was none,
+    ///     since the observing member started
+    /// @param matchIndex the index of the last entry that the member is known to hold; 0 if that is
+    ///     unknown
     public record MemberHealth(
             long id, boolean isVoter, boolean isAlive, boolean isCaughtUp, long lastContactMillis, long matchIndex) {}
 

@@ -7,34 +7,40 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The committed and applied part of a member's log, and copies of the store. Backups are made from
-/// it. All methods may be called from any thread.
+/// Gives the backup access to a member's committed and applied log entries, and to copies of its
+/// store. Thread-safe.
 public interface CommittedLog {
-    /// @param ledTerm the term in which this member leads and has applied an entry; 0 if it does
-    ///     not lead
+    /// How far this member has applied the log, and whether it leads.
+    ///
+    /// @param ledTerm the current term if this member leads it and has applied an entry of it;
+    ///     otherwise 0
     record LogStatus(long ledTerm, Store.Applied applied) {}
 
-    /// The whole store as of an applied entry. The caller closes the checkpoint.
+    /// A copy of the whole store as of an applied entry. The caller must close the checkpoint.
     record StoreCopy(Store.Applied applied, Engine.Checkpoint checkpoint) {}
 
     long clusterId();
 
     LogStatus status();
 
-    /// Whether the clocks have jumped ahead and may return, so that nothing must be deleted for its age.
+    /// Returns whether the members' clocks have jumped ahead and the cluster has not yet followed.
+    /// The clocks may be wrong, so nothing may be deleted because of its age during this time.
     default boolean isClockJumpHeld() {
         return false;
     }
 
-    /// Reads entries from `fromIndex` to `toIndex`, which must be applied: at least one, then up to
-    /// `maxBytes`. Empty if they are compacted.
+    /// Reads the entries from `fromIndex` to `toIndex` (both inclusive), up to a total size of
+    /// `maxBytes`. The first entry is returned even if it is larger. The entries must be applied.
+    /// The list is empty if they are compacted.
     ///
-    /// @throws IOException if the journal is damaged there
+    /// @throws IOException if that part of the journal is damaged
     List<LogEntry> read(long fromIndex, long toIndex, int maxBytes) throws IOException;
 
-    /// The backup has everything up to `index`. Later entries are kept for it, within limits.
+    /// Reports that the backup contains all entries up to `index`. The member keeps later entries
+    /// in its journal for the backup, up to a size limit.
     void archived(long index);
 
-    /// Copies the store. Writes wait only while its files are linked.
+    /// Creates a copy of the store. Writes are paused only while hard links to its files are
+    /// created.
     CompletableFuture<StoreCopy> copyStore();
 }

@@ -4,8 +4,9 @@ import io.althing.journal.JournalException;
 import io.althing.store.engine.EngineFailure;
 import org.jspecify.annotations.Nullable;
 
-/// A member's files lack acknowledged data, so it must not vote with them again. It can rejoin as a
-/// new member that replaces this one; see [io.althing.node.recovery.Quarantine].
+/// Thrown if a member's files have lost acknowledged data, so that the member must never vote with
+/// them again. The machine can rejoin as a new member that replaces this one; see
+/// [io.althing.node.recovery.Quarantine].
 public final class CorruptDataException extends MemberStartException {
     private static final long serialVersionUID = 1L;
 
@@ -17,7 +18,7 @@ public final class CorruptDataException extends MemberStartException {
         super(message, cause);
     }
 
-    /// Returns whether a member stopped because its files are damaged.
+    /// Returns whether a failure, or one of its causes, says that the member's files are damaged.
     public static boolean isCauseOf(@Nullable Throwable end) {
         for (Throwable each = end; each != null; each = each.getCause()) {
             if (each instanceof CorruptDataException

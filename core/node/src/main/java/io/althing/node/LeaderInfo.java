@@ -4,7 +4,9 @@ import io.althing.raft.RaftRole;
 import io.althing.raft.membership.MemberId;
 import org.jspecify.annotations.Nullable;
 
-/// The current leader, as far as this member knows.
+/// This member's Raft role and term, and the leader that it knows.
+///
+/// @param leader null if no leader is known
 public record LeaderInfo(RaftRole role, long term, @Nullable MemberId leader) {
     public static final LeaderInfo UNKNOWN = new LeaderInfo(RaftRole.FOLLOWER, 0, null);
 

@@ -18,34 +18,36 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// A running member, as protocols use it. All methods may be called from any thread and never
-/// block. Each callback is called exactly once, either during the call or later on one of the
-/// member's threads, and must not block either.
+/// The interface through which protocols and features use a running member.
+///
+/// All methods are thread-safe and never block. Each callback is called exactly once, either during
+/// the call or later on one of the member's threads. A callback must not block.
 public interface Member {
-    /// Replicates a command and calls back once this member has applied it.
+    /// Replicates a command, and calls back once this member has applied it.
     ///
-    /// After [Outcome.Unavailable] with `isDefinite` unset the command may still take effect.
-    /// [WriteSource] says which commands keep their order.
+    /// If the outcome is [Outcome.Unavailable] and `isDefinite` is false, the command may still
+    /// take effect. [WriteSource] explains which commands keep their order.
     void write(Command command, Consumer<Outcome<CommandResult>> reply);
 
-    /// Replicates commands in one log entry: all of them are applied, in this order, or none. For
-    /// clients that send a request before they have the last response, and whose requests must keep
-    /// their order whatever fails: commands that are written one by one may not, when the leader
-    /// changes.
+    /// Replicates several commands in one log entry, so that either all are applied in this order,
+    /// or none is. Use this for a client that pipelines requests whose order must survive any
+    /// failure. Commands that are written separately can lose their order when the leader changes.
     ///
-    /// @param commands at least one, together not more than 1 MiB
-    /// @param reply receives a result for each command
+    /// @param commands at least one command, and at most 1 MiB in total
+    /// @param reply receives one result for each command
     void write(List<Command> commands, Consumer<Outcome<List<CommandResult>>> reply);
 
-    /// Like [#write], for a command whose effect is not awaited, such as joining a long queue. It
-    /// shares the log entry of the next command from this member, or is written by itself a few
-    /// milliseconds later. It keeps its place among the commands of its [WriteSource].
+    /// Replicates a command like [#write], but may delay it by a few milliseconds so that it can
+    /// share a log entry with this member's next command. Use this if the client does not wait for
+    /// the effect, for example when it joins a long queue. The command keeps its place among the
+    /// commands of its [WriteSource].
     void writeDeferred(Command command, Consumer<Outcome<CommandResult>> reply);
 
-    /// Reads linearizably: the result was current at some moment after this call.
+    /// Reads a range linearizably: the result was current at some moment between this call and the
+    /// callback.
     ///
-    /// @param caller the authenticated caller; a read that it has no permission for is refused
-    /// @param memoryBudget asked, on the thread that reads, for the memory that the result needs
+    /// @param caller the authenticated caller; the read is refused if the caller lacks permission
+    /// @param memoryBudget the memory for the result is reserved from it, on the thread that reads
     void read(Caller caller, RangeQuery query, MemoryBudget memoryBudget, Consumer<Outcome<CommandResult>> reply);
 
     default void read(Caller caller, RangeQuery query, Consumer<Outcome<CommandResult>> reply) {
@@ -56,8 +58,8 @@ public interface Member {
         read(Caller.ANONYMOUS, query, reply);
     }
 
-    /// Reads this member's own applied state, like [#store], but never on the caller's thread.
-    /// Waits until the member [#isCaughtUp()].
+    /// Reads a range from this member's own state, which may be stale. The read runs on another
+    /// thread. After a restart, it waits until [#isCaughtUp()] is true.
     void readLocal(Caller caller, RangeQuery query, MemoryBudget memoryBudget, Consumer<Outcome<CommandResult>> reply);
 
     default void readLocal(RangeQuery query, Consumer<Outcome<CommandResult>> reply) {
@@ -79,8 +81,8 @@ public interface Member {
             MemoryBudget memoryBudget,
             Consumer<Outcome<CommandResult>> reply);
 
-    /// Reads the next page of a range from this member's own applied state, never on the caller's
-    /// thread; see [#awaitLinearizable].
+    /// Reads one page of a range from this member's own state, on another thread. To make the read
+    /// linearizable, call [#awaitLinearizable] first.
     void readLocal(
             Caller caller, RangePageQuery page, MemoryBudget memoryBudget, Consumer<Outcome<CommandResult>> reply);
 
@@ -88,12 +90,12 @@ public interface Member {
     /// [#store] are then linearizable.
     void awaitLinearizable(Consumer<Outcome<StoreView>> reply);
 
-    /// Whether this member has applied everything that was committed when it started, which the
-    /// first successful [#awaitLinearizable] proves. Before that its state, including users and
-    /// permissions, may be older than what clients have already seen from it.
+    /// Returns whether this member has applied everything that was committed when it started. The
+    /// first successful [#awaitLinearizable] proves this. Until then its state, including users and
+    /// permissions, may be older than what it has shown to clients before the restart.
     boolean isCaughtUp();
 
-    /// This member's own applied state: possibly stale, always consistent.
+    /// Returns this member's own applied state, which may be stale but is always consistent.
     StoreView store();
 
     default WatchHub watches() {
@@ -116,37 +118,40 @@ public interface Member {
 
     /// Renews several leases with one message to the leader.
     ///
-    /// @param leaseIds at least one, and not more than some thousands
-    /// @param reply receives a result for each of them, as from [#keepAlive(long, Consumer)]
+    /// @param leaseIds at least one id, and at most a few thousand
+    /// @param reply receives one result for each lease, as from [#keepAlive(long, Consumer)]
     void keepAlive(List<Long> leaseIds, Consumer<Outcome<List<Long>>> reply);
 
-    /// Requests a lease's remaining life from the leader. The result is empty if the lease is
+    /// Asks the leader how long a lease has left to live. The result is empty if the lease is
     /// unknown.
     void timeToLive(long leaseId, Consumer<Outcome<Optional<LeaseLife>>> reply);
 
-    /// The current members, by id. Names and client URLs are empty for members that have not
-    /// started yet.
+    /// Returns the current members, sorted by id. The name and the client URLs are empty for a
+    /// member that has not started yet.
     List<MemberView> members();
 
     /// Asks the leader which members are alive and caught up. Calls back within an election timeout.
     void health(Consumer<ClusterHealth> reply);
 
-    /// The time since this member last heard from a leader, or since its start; zero while it leads.
+    /// Returns the time since this member last heard from a leader or, if it never has, since its
+    /// start. Returns zero while it is the leader.
     Duration sinceLeaderContact();
 
-    /// Changes the membership, and calls back once the change is in force here. A new member starts
-    /// as a learner. It votes as soon as it has caught up, unless it is to stay a learner.
+    /// Changes the membership, and calls back once the change is in force on this member. A new
+    /// member starts as a learner. It becomes a voter as soon as it has caught up, unless it was
+    /// added as a permanent learner.
     ///
-    /// @param command refused with [Outcome.Unavailable] and the reason if the cluster could lose
-    ///     its majority
+    /// If the change could cost the cluster its majority, it is refused with [Outcome.Unavailable]
+    /// and the reason.
     void changeMembers(Caller caller, MembershipChange command, Consumer<Outcome<CommandResult>> reply);
 
     /// Starts to transfer leadership to another voter, if this member leads. [#status] shows
     /// whether it succeeded.
     void transferLeadership(long memberId);
 
-    /// The time that state machines see: see [io.althing.store.module.Workspace#timeMillis]. Exact on the
-    /// leader.
+    /// Returns the clock of the cluster time, which is the time that state machines see (see
+    /// [io.althing.store.module.Workspace#timeMillis]). It is exact on the leader, and an estimate
+    /// on other members.
     InstantSource clusterClock();
 
     /// How the cluster's time relates to the wall clocks of the members.
@@ -154,8 +159,9 @@ public interface Member {
         return new ClockStatus(clusterClock().millis(), 0, 0, 0);
     }
 
-    /// The time of day by the clocks of a majority. Use it in place of this machine's clock for
-    /// times that are compared with those of clients or other members, such as a token's expiry.
+    /// Returns a clock that shows the time on which a majority of the members' clocks agree. Use it
+    /// instead of this machine's clock for times that clients or other members compare, such as a
+    /// token's expiry.
     default InstantSource majorityClock() {
         return () -> Instant.ofEpochMilli(clockStatus().majorityMillis());
     }
@@ -165,7 +171,6 @@ public interface Member {
     /// Whether this member does not vote: it is a learner, or has no configuration yet.
     boolean isLearner();
 
-    /// The metrics of this member.
     NodeMetrics metrics();
 
     /// The number of writes received by this member that are not answered yet.
@@ -174,14 +179,20 @@ public interface Member {
     /// Returns a positive random number, for the id of a lease or similar.
     long randomId();
 
-    /// @param remainingSeconds rounded down
+    /// The time to live of a lease.
+    ///
+    /// @param grantedSeconds the full time to live
+    /// @param remainingSeconds the time that is left, rounded down
     record LeaseLife(long id, long grantedSeconds, long remainingSeconds) {}
 
     record MemberView(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean isLearner) {}
 
-    /// @param role the role in Raft: leader, follower, candidate and so on
-    /// @param leaderId 0 if no leader is known
-    /// @param lastIndex the last entry in its log, committed or not
+    /// The current state of one member, for status pages and response headers.
+    ///
+    /// @param role the member's role in Raft, such as leader or follower
+    /// @param leaderId the id of the leader; 0 if no leader is known
+    /// @param lastIndex the index of the last entry in the member's log, whether or not it is
+    ///     committed
     record MemberStatus(
             long clusterId,
             long memberId,

@@ -8,18 +8,19 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.List;
 
-/// The ids of members and clusters, computed like etcd's. Initial members compute them without
-/// communication, from the peer URLs of all of them.
+/// Computes the ids of members and clusters in the same way as etcd. The initial members each
+/// compute the same ids from the list of their peer URLs, without any communication.
 public final class MemberIds {
     private MemberIds() {}
 
-    /// Returns the first eight bytes of SHA-1 over the sorted peer URLs and the cluster's token.
+    /// Returns the id of an initial member: the first eight bytes of the SHA-1 over its sorted peer
+    /// URLs and the cluster's token.
     public static MemberId initialMember(List<String> peerUrls, String token) {
         return member(peerUrls, token);
     }
 
-    /// The id of a member that is added to a running cluster. It differs from that of any earlier
-    /// member at the same URLs.
+    /// Returns the id of a member that is added to a running cluster. The time is part of the hash,
+    /// so the id differs from that of an earlier member at the same URLs.
     public static MemberId addedMember(List<String> peerUrls, long unixSeconds) {
         return member(peerUrls, Long.toString(unixSeconds));
     }
@@ -31,7 +32,8 @@ public final class MemberIds {
         return new MemberId(firstEight(text.toString().getBytes(StandardCharsets.UTF_8)));
     }
 
-    /// Returns the first eight bytes of SHA-1 over the sorted ids of the initial members.
+    /// Returns the id of a cluster: the first eight bytes of the SHA-1 over the sorted ids of its
+    /// initial members.
     public static long cluster(Collection<MemberId> initialMembers) {
         ByteBuffer ids = ByteBuffer.allocate(initialMembers.size() * Long.BYTES);
         initialMembers.stream().sorted().forEach(id -> ids.putLong(id.value()));

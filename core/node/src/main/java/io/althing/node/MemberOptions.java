@@ -7,28 +7,30 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Settings of one member.
+/// The settings of one member.
 ///
-/// @param clusterId the cluster it belongs to; a data directory of another cluster is refused
-/// @param self its own id
-/// @param bootstrap how it joins the cluster; used on the first start only
+/// @param clusterId the id of its cluster. A data directory of another cluster is refused
+/// @param self the member's own id
+/// @param bootstrap how the member joins the cluster; used only at the first start
 /// @param clientUrls the URLs at which clients reach this member
 /// @param directory the data directory
 /// @param journalDirectory the directory of the journal, which may be on another disk
-/// @param heartbeat interval between the leader's heartbeats
-/// @param electionTimeout T; a follower without messages from a leader campaigns after T to 2 T
-/// @param flushEntries the store is flushed and the journal compacted after this many entries
-/// @param catchUpEntries this many applied entries stay in the journal for members that are
-///     slightly behind
-/// @param commandMaxBytes a longer command is refused
-/// @param snapshotBytesPerSecond limit for all snapshots sent to other members together; 0 for no
-///     limit
+/// @param heartbeat the interval between the leader's heartbeats
+/// @param electionTimeout a follower that hears nothing from a leader starts an election after one
+///     to two times this duration
+/// @param flushEntries the store is flushed, and the journal is compacted, after this many entries
+/// @param catchUpEntries how many applied entries stay in the journal for members that are slightly
+///     behind
+/// @param commandMaxBytes the maximum size of an encoded command
+/// @param snapshotBytesPerSecond the bandwidth for all snapshots that this member sends to other
+///     members; 0 for no limit
 /// @param storageQuota how much data the cluster accepts
-/// @param stateCheckInterval how often the members' states are compared; zero for never
-/// @param featureLevelMax the highest feature level that this member supports; see
-///     [io.althing.store.cluster.FeatureLevel]
-/// @param skippedSteps what the operator has given up because it stops every member
-/// @param connectedMin how long a majority must have been connected before members are added or
+/// @param stateCheckInterval how often the members' state hashes are compared; zero for never
+/// @param featureLevelMax the highest [io.althing.store.cluster.FeatureLevel] that this member
+///     supports
+/// @param skippedSteps the commands that the operator has told this member to skip, because
+///     applying them stops every member
+/// @param connectedMin how long a majority must have been connected before a member may be added or
 ///     removed; null to skip this check
 public record MemberOptions(
         long clusterId,
@@ -63,12 +65,12 @@ public record MemberOptions(
         }
     }
 
-    /// How long a promoted learner may take to catch up.
+    /// Returns how long a learner may take to catch up after its promotion was requested.
     public long promotionNanos() {
         return Math.max(1_000_000_000L, electionTimeout.toNanos());
     }
 
-    /// How long a request may take: like etcd, 5 s plus two election timeouts.
+    /// Returns the timeout of a request. As in etcd, it is 5 s plus two election timeouts.
     public long requestTimeoutNanos() {
         return Duration.ofSeconds(5).toNanos() + 2 * electionTimeout.toNanos();
     }

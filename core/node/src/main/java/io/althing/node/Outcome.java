@@ -1,12 +1,14 @@
 package io.althing.node;
 
-/// The result of a request.
+/// The result of a request to a member: either an answer, or the reason why the member could not
+/// answer.
 public sealed interface Outcome<T> {
     record Answered<T>(T value) implements Outcome<T> {}
 
     /// The request could not be answered.
     ///
-    /// @param isDefinite set if the request certainly had and will have no effect
+    /// @param isDefinite true if the request certainly has had no effect and never will. If false,
+    ///     a write may or may not take effect
     record Unavailable<T>(Reason reason, boolean isDefinite) implements Outcome<T> {}
 
     enum Reason {
@@ -18,12 +20,13 @@ public sealed interface Outcome<T> {
         /// The request does not fit into a log entry.
         TOO_LARGE,
         STOPPED,
-        /// Too few future voters have ever started.
+        /// A membership change was refused because too few of the resulting voters have ever
+        /// started.
         NOT_ENOUGH_STARTED,
-        /// Too few future voters are reachable.
+        /// A membership change was refused because too few of the resulting voters are reachable.
         UNHEALTHY,
         NOT_A_LEARNER,
-        /// It has not caught up with the leader.
+        /// A promotion failed because the learner has not caught up with the leader.
         LEARNER_NOT_READY
     }
 }

@@ -14,20 +14,21 @@ import io.althing.store.data.Limit;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The amount of data that a cluster accepts. Only the bytes of current keys and values count:
-/// deleting keys frees quota at once, without defragmentation.
+/// Limits the amount of data that a cluster accepts. Only the bytes of current keys and values
+/// count, so deleting keys frees quota at once, without compaction or defragmentation.
 ///
-/// Every member keeps all keys, leases and the values of resident keyspaces in memory. They have a limit
-/// of their own: data that exceeds the heap would stop all members, and again at each start.
+/// Memory has a separate limit. Every member keeps all keys and leases, and the values of some
+/// keyspaces, on its heap. Data that exceeded the heap would stop all members, and again after each
+/// restart.
 ///
-/// Each member checks its own clients' requests against its own state, so concurrent requests may
-/// exceed the limit slightly. The first write that does not fit raises an alarm for all members, as
-/// in etcd.
+/// Each member checks the requests of its own clients against its own state, so concurrent requests
+/// may slightly exceed the limit. As in etcd, the first write that does not fit raises an alarm for
+/// the whole cluster.
 ///
-/// @param bytesMax 0 or less for no limit
-/// @param clearsAlarmAutomatically whether writes are accepted again as soon as there is space;
-///     otherwise an operator has to clear the alarm
-/// @param memoryBytesMax the limit of [Store#memoryBytes]
+/// @param bytesMax the quota in bytes; 0 or less for no limit
+/// @param clearsAlarmAutomatically whether writes are accepted again as soon as there is enough
+///     space. Otherwise an operator must clear the alarm
+/// @param memoryBytesMax the limit for [Store#memoryBytes]
 public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically, long memoryBytesMax) {
     private static final System.Logger LOG = System.getLogger(StorageQuota.class.getName());
 
@@ -41,26 +42,29 @@ public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically, long
 
     public static final StorageQuota NONE = new StorageQuota(0, false);
 
-    /// What etcd counts for a pair besides its key and value, and for a lease.
+    /// The overhead in bytes that etcd assumes for a key-value pair and, below, for a lease.
     private static final long PAIR_BYTES = 256;
 
     private static final long LEASE_BYTES = 64;
 
-    /// An alarm is cleared when a tenth of the quota is free.
+    /// An alarm is cleared automatically when usage has fallen to this fraction of the limit.
     private static final double CLEARED_BELOW = 0.9;
 
-    /// A quota without a limit of memory.
+    /// Creates a quota without a memory limit.
     public StorageQuota(long bytesMax, boolean clearsAlarmAutomatically) {
         this(bytesMax, clearsAlarmAutomatically, Long.MAX_VALUE);
     }
 
-    /// Returns this quota with the limit of memory for the heap of this process.
+    /// Returns this quota with a memory limit that is derived from the maximum heap of this
+    /// process.
     public StorageQuota withinHeap() {
         return new StorageQuota(
                 bytesMax, clearsAlarmAutomatically, Runtime.getRuntime().maxMemory() / 100 * HEAP_PERCENT_MAX);
     }
 
-    /// Returns the alarms to raise or clear before the command is proposed.
+    /// Returns the commands that must precede a write: one that raises the alarm if the write would
+    /// exceed the quota, or those that clear alarms if there is space again. Usually the list is
+    /// empty.
     public List<Command> alarmCommands(Command command, Store store, long memberId) {
         long cost = cost(command);
         if (cost == 0) {
@@ -127,7 +131,7 @@ public record StorageQuota(long bytesMax, boolean clearsAlarmAutomatically, long
         return PAIR_BYTES + put.key().length() + put.value().length();
     }
 
-    /// An estimate of the space for holders and waiting clients.
+    /// Estimates how many bytes a request to a module adds, from its names and its size.
     private static long cost(Command.ModuleRequest moduleRequest) {
         int names = moduleRequest.names().stream().mapToInt(Bytes::length).sum();
         return moduleRequest.takesSpace()

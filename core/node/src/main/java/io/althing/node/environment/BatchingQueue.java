@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 ///
 /// @param <T> the type of the items
 public final class BatchingQueue<T> {
-    /// The maximum size of a batch. It limits how long the work at the end of a batch (fsync,
-    /// publish, timers) is delayed.
+    /// The maximum number of items in a batch. It limits how long the work at the end of a batch,
+    /// such as an fsync or a publication, can be delayed.
     private static final int BATCH_MAX = 4096;
 
     private final SerialScheduler scheduler;
@@ -23,7 +23,11 @@ public final class BatchingQueue<T> {
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private final Runnable drain = this::drain;
 
-    /// @param name the label of the metrics for this scheduler and its queue
+    /// Creates an empty queue.
+    ///
+    /// @param name the label of this queue in the metrics
+    /// @param each handles one item
+    /// @param atEndOfBatch runs after the items of each batch have been handled
     public BatchingQueue(
             String name, SerialScheduler scheduler, Environment environment, Consumer<T> each, Runnable atEndOfBatch) {
         this.scheduler = scheduler;
@@ -39,12 +43,13 @@ public final class BatchingQueue<T> {
         schedule();
     }
 
-    /// Adds an item that is handled with the next one.
+    /// Adds an item without scheduling a batch. The item is handled after the next [#put] or
+    /// [#wake].
     public void putWithoutWaking(T item) {
         items.add(item);
     }
 
-    /// Handles items that were added without waking.
+    /// Schedules a batch, so that items from [#putWithoutWaking] are handled.
     public void wake() {
         schedule();
     }

@@ -1,6 +1,6 @@
 package io.althing.node.environment;
 
-/// Cancels a scheduled task, unless it has run.
+/// A handle for cancelling a scheduled task. Cancelling has no effect if the task has already run.
 public interface Cancellable {
     void cancel();
 }

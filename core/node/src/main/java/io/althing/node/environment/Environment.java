@@ -7,18 +7,22 @@ import io.althing.store.module.StateMachineModules;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
-/// Everything outside of a member that it uses. A simulator provides its own.
+/// Everything that a member uses from the outside world: clocks, randomness, disk, network and
+/// threads. A simulator supplies its own implementations.
 ///
-/// @param wallClock only for the times of log entries: see [io.althing.node.request.ClusterClock]
-/// @param core the executor of consensus, requests and timers: never blocks
+/// @param wallClock used only for the times of log entries: see
+///     [io.althing.node.request.ClusterClock]
+/// @param core the executor for Raft, the queues of requests, and timers. Its tasks must never
+///     block
 /// @param journal the executor that writes and syncs the journal
 /// @param apply the executor that applies committed entries
-/// @param leases the executor of lease timers
-/// @param background the executor for flushes, fetches and snapshots
-/// @param readers executes reads, possibly several at once
+/// @param leases the executor for the timers of leases
+/// @param background the executor that flushes the store, reads old entries from the journal, and
+///     transfers snapshots
+/// @param readers the executor for reads, which may run several at once
 /// @param fatalErrorHandler called when the member must stop
-/// @param metrics of the member
-/// @param modules the state machine modules that requests in the log may be for
+/// @param metrics where the member records its metrics
+/// @param modules the state machine modules that requests in the log may address
 public record Environment(
         MonotonicClock monotonicClock,
         WallClock wallClock,

@@ -2,18 +2,21 @@ package io.althing.node.environment;
 
 import org.jspecify.annotations.Nullable;
 
-/// Stops the process at once, without any cleanup.
+/// Handles the errors after which a member must not continue.
 public interface FatalErrorHandler {
+    /// Stops the process at once, without any cleanup.
+    ///
     /// @param reason one line for the operator
     void halt(String reason, @Nullable Throwable cause);
 
-    /// A defect has caused an exception at apply, which the member has logged and survives. Tests fail
-    /// here.
+    /// Reports that a bug has caused an exception while a command was applied. The member has
+    /// logged it and continues, so the default does nothing. Tests override this method to fail.
     default void contained(String reason, RuntimeException cause) {}
 
-    /// The other members refuse this one. It must stop too, but there was no error here.
+    /// Stops the process because this member may no longer take part in the cluster, for example
+    /// after it was removed. This is not a malfunction of the member.
     ///
-    /// @param reason one line for the operator: why, and what to do
+    /// @param reason one line for the operator that says why, and what to do
     default void rejectedByPeers(String reason) {
         halt(reason, null);
     }

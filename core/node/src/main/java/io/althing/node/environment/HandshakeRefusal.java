@@ -19,7 +19,9 @@ public enum HandshakeRefusal {
         return code;
     }
 
-    /// @throws IllegalArgumentException for a code this version does not know
+    /// Returns the refusal with this code.
+    ///
+    /// @throws IllegalArgumentException if this version does not know the code
     public static HandshakeRefusal of(int code) {
         for (HandshakeRefusal refusal : values()) {
             if (refusal.code == code) {

@@ -10,14 +10,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/// The members that a member knows, including itself.
+/// What the network layer must know about the cluster's members, including this member. Immutable.
 ///
-/// @param urls the peer URLs of each; this member connects to all of these, and accepts connections
-///     from them
+/// @param urls the peer URLs of each member. This member connects to all of these members, and
+///     accepts their connections
 /// @param directories the id of each member's data directory, as published in the log
-/// @param unpublished the ids of directories that must not change either, although they are not
-///     published yet
-/// @param removed removed members; they are refused with that reason
+/// @param unpublished the ids of data directories that are not yet published in the log, but that
+///     members have already connected with. They must not change either
+/// @param removed the removed members, whose connections are refused with that reason
 /// @param names the names of the members, for log lines
 public record KnownPeers(
         SortedMap<MemberId, List<String>> urls,
@@ -53,7 +53,8 @@ public record KnownPeers(
         return directories.containsKey(id) || unpublished.containsKey(id);
     }
 
-    /// Whether the member is known with another data directory; it is refused then.
+    /// Returns whether the member is known to have a different data directory than this one. Its
+    /// connection is then refused.
     public boolean hasOtherDirectory(MemberId id, UUID directory) {
         return !directory.equals(directories.getOrDefault(id, unpublished.getOrDefault(id, directory)));
     }

@@ -1,6 +1,7 @@
 package io.althing.node.environment;
 
-/// A monotonic clock. Wall-clock time is not used here.
+/// A clock that never goes back, like [System#nanoTime]. Only the difference between two readings
+/// is meaningful.
 public interface MonotonicClock {
     long nanoTime();
 }

@@ -15,14 +15,18 @@ public record Peer(MemberId id, List<Endpoint> endpoints) {
         endpoints = List.copyOf(endpoints);
     }
 
+    /// One address of a member.
+    ///
     /// @param address an unresolved TCP address, or the file of a Unix socket
     /// @param isEncrypted whether the endpoint uses TLS
     public record Endpoint(SocketAddress address, boolean isEncrypted) {
         private static final Pattern UNIX = Pattern.compile("unix(s?)://(.+)");
 
-        /// @param url `http://host:port` or `https://host:port`; or, as in etcd, `unix://host:port`
-        ///     or `unixs:///path`, where the part after the slashes is the file
-        /// @throws IllegalArgumentException if it is not such a URL
+        /// Parses a peer URL.
+        ///
+        /// @param url `http://host:port` or `https://host:port`. As in etcd, `unix://host:port` and
+        ///     `unixs:///path` are also accepted; the part after `://` is then the socket's file
+        /// @throws IllegalArgumentException if the text is not such a URL
         public static Endpoint of(String url) {
             Matcher unix = UNIX.matcher(url);
             return unix.matches()
@@ -42,7 +46,7 @@ public record Peer(MemberId id, List<Endpoint> endpoints) {
             };
         }
 
-        /// Returns the address in its usual form.
+        /// Returns `host:port`, or the path of the Unix socket.
         @Override
         public String toString() {
             return address instanceof InetSocketAddress tcp
@@ -51,8 +55,9 @@ public record Peer(MemberId id, List<Endpoint> endpoints) {
         }
     }
 
-    /// @param urls see [Endpoint#of]
-    /// @throws IllegalArgumentException if one of them is invalid
+    /// Creates a peer from its URLs; see [Endpoint#of].
+    ///
+    /// @throws IllegalArgumentException if a URL is invalid
     public static Peer at(MemberId id, List<String> urls) {
         return new Peer(id, urls.stream().map(Endpoint::of).toList());
     }

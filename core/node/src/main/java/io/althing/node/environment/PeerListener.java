@@ -12,14 +12,14 @@ public interface PeerListener {
     /// The connection to this peer is established.
     void connected(MemberId peer);
 
-    /// The connection to this peer is lost; messages in flight are probably lost too.
+    /// Called when the connection to this peer is lost. Messages in flight are probably lost too.
     ///
-    /// @param isBulk whether the connection carried only snapshots, so that all other messages
+    /// @param isBulk whether it was the separate connection for snapshots. All other messages then
     ///     still arrive
     void disconnected(MemberId peer, boolean isBulk);
 
-    /// All addresses of the peer refuse connections, though its machine is reachable: its process
-    /// has probably ended. Reported each time.
+    /// Called when all addresses of the peer refuse connections. Its machine is then reachable, so
+    /// its process has probably ended. This is reported after each failed attempt.
     void peerDown(MemberId peer);
 
     /// A peer has connected to this member, and has this data directory. Called before its messages
@@ -29,10 +29,11 @@ public interface PeerListener {
     /// A member that is unknown here has connected; `urls` are its peer URLs.
     void unknownPeerConnected(MemberId member, List<String> urls);
 
-    /// A request to replace a member whose files are damaged.
+    /// Called when a member with damaged files asks to be replaced by a new member.
     ///
-    /// @param directory the data directory that the member had
-    /// @param answer called with an empty text on success, otherwise with the reason
+    /// @param directory the id of the data directory that the member had
+    /// @param answer must be called with an empty string on success, and otherwise with the reason
+    ///     for the refusal
     void replacementRequested(MemberId lost, UUID directory, Consumer<String> answer);
 
     /// A peer refused this member's connection.

@@ -10,15 +10,17 @@ import java.util.List;
 public sealed interface PeerMessage {
     record Consensus(RaftMessage raftMessage) implements PeerMessage {}
 
-    /// A batch of commands for the leader of `term`, to be appended in that term or never.
+    /// Forwards a batch of commands to the leader of `term`. The batch may be appended only in that
+    /// term.
     record Forward(long term, long batchId, byte[] payload) implements PeerMessage {}
 
-    /// A batch of bulk work, which the leader may hold back.
+    /// Forwards a batch of bulk writes, such as messages or large values. The leader may delay it
+    /// in favor of other writes.
     ///
-    /// @param user the same number for all batches of a user
+    /// @param user a number that is the same for all batches of one user
     record ForwardBulk(int user, Forward forward) implements PeerMessage {}
 
-    /// The batch was not appended in `term` and will not be.
+    /// Tells the sender of a [Forward] that its batch was not appended in `term`, and will not be.
     record ForwardRefused(long term, long batchId) implements PeerMessage {}
 
     /// Renews leases on the leader.
@@ -28,7 +30,10 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// @param ttlSeconds one per requested lease; 0 if it is unknown or has expired
+    /// Answers a [KeepAlive].
+    ///
+    /// @param ttlSeconds the new time to live of each requested lease; 0 if the lease is unknown or
+    ///     has expired
     record KeepAliveReply(long requestId, boolean isLeader, List<Long> ttlSeconds) implements PeerMessage {
         public KeepAliveReply {
             ttlSeconds = List.copyOf(ttlSeconds);
@@ -37,13 +42,17 @@ public sealed interface PeerMessage {
 
     record LeaseQuery(long requestId, long leaseId) implements PeerMessage {}
 
-    /// @param remainingMillis -1 if the lease is unknown
+    /// Answers a [LeaseQuery].
+    ///
+    /// @param remainingMillis the time that the lease has left; -1 if the lease is unknown
     record LeaseQueryReply(long requestId, boolean isLeader, long grantedSeconds, long remainingMillis)
             implements PeerMessage {}
 
     record HealthQuery(long requestId) implements PeerMessage {}
 
-    /// @param health without a leader unless the sender leads
+    /// Answers a [HealthQuery].
+    ///
+    /// @param health the sender's view. Its `leaderId` is 0 unless the sender is the leader
     record HealthReply(long requestId, ClusterHealth health) implements PeerMessage {}
 
     /// The hash of the sender's state right after the entry at `index`.
@@ -51,15 +60,19 @@ public sealed interface PeerMessage {
 
     /// Requests a [ClockReport].
     ///
-    /// @param incarnation tells this run of the sender's process from earlier runs
-    /// @param sentNanos the sender's monotonic clock
+    /// @param incarnation a random number that distinguishes this run of the sender's process from
+    ///     earlier runs
+    /// @param sentNanos the time of sending, on the sender's monotonic clock
     record ClockQuery(long incarnation, long sentNanos) implements PeerMessage {}
 
-    /// The sender's clocks. Times are in milliseconds since 1970.
+    /// Reports the sender's wall clock and cluster time, both in milliseconds since 1970.
     ///
-    /// @param query the request for this report, from which its receiver computes how old it can be
-    /// @param term the term of the leader whose time the sender continues; 0 if it knows none
-    /// @param holdMillis how much longer the sender holds back a jump of the clocks; 0 if it does not
+    /// @param query the request that this report answers. From it, the receiver computes the
+    ///     maximum age of the report
+    /// @param term the term of the leader from which the sender has its cluster time; 0 if there is
+    ///     none
+    /// @param holdMillis how much longer the sender will wait before it follows a jump of the
+    ///     clocks; 0 if there is no such jump
     record ClockReport(
             ClockQuery query, long term, boolean isLeader, long wallMillis, long clusterMillis, long holdMillis)
             implements PeerMessage {}
@@ -76,11 +89,15 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// @param sequence from 1, without gaps
+    /// Carries one piece of a snapshot's file.
+    ///
+    /// @param sequence the number of the chunk, counted from 1 without gaps
     record SnapshotChunk(long transferId, long sequence, String file, long offset, byte[] bytes)
             implements SnapshotTransfer {}
 
-    /// @param sha256 over all chunks' bytes, in order
+    /// Ends a snapshot transfer.
+    ///
+    /// @param sha256 the hash over the bytes of all chunks, in order
     record SnapshotEnd(long transferId, byte[] sha256) implements SnapshotTransfer {}
 
     record SnapshotAck(long transferId, long sequence, SnapshotAckStatus status) implements SnapshotTransfer {}
@@ -90,9 +107,10 @@ public sealed interface PeerMessage {
     /// @param indexMin the lowest index that the snapshot may have
     record SnapshotRequest(long requestId, MemberId to, long term, long indexMin) implements SnapshotTransfer {}
 
-    /// Reports the progress of a requested snapshot.
+    /// Reports the progress of a [SnapshotRequest] to the leader.
     ///
-    /// @param index the index of the snapshot; 0 if there is none yet, or never will be
+    /// @param index the log index of the snapshot; 0 if none has been created yet, or if none can
+    ///     be
     record SnapshotProgress(long requestId, MemberId to, long index, SnapshotStatus status)
             implements SnapshotTransfer {}
 
@@ -118,7 +136,7 @@ public sealed interface PeerMessage {
             case SnapshotRequest order -> false;
             case SnapshotProgress news -> false;
             case Consensus consensus -> false;
-            // One connection keeps the batches of a member in order.
+            // Even bulk writes use the ordinary connection, so that all batches of a member stay in order.
             case Forward _, ForwardBulk _ -> false;
             case ForwardRefused refused -> false;
             case KeepAlive request -> false;

@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/// Sends messages between members. Each arrives at most once, in order per peer and connection. No
-/// method blocks.
+/// Sends messages between members. A message arrives at most once, and the messages of one
+/// connection arrive in order. No method blocks.
 public interface PeerNetwork extends AutoCloseable {
-    /// @param directory the id of this member's data directory, sent in every handshake
+    /// Starts to connect to the known peers and to accept their connections.
+    ///
+    /// @param directory the id of this member's data directory, which is sent in every handshake
     void start(UUID directory, PeerListener events);
 
     /// Sends a message. It is dropped if the peer is unreachable or its queue is full.

@@ -7,7 +7,8 @@ public interface SerialScheduler extends Executor, AutoCloseable {
     /// Runs a task after at least `delayNanos`.
     Cancellable schedule(long delayNanos, Runnable task);
 
-    /// Runs no task after the current one: neither those that wait nor later ones.
+    /// Stops the scheduler after the current task. Waiting tasks, and tasks that are submitted
+    /// later, never run.
     @Override
     void close();
 }

@@ -4,14 +4,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/// Waits for schedulers when a member stops.
+/// Runs final tasks on a member's schedulers and waits for them, so that the member can stop in an
+/// orderly way.
 public final class SerialSchedulers {
     private static final long STOP_SECONDS = 30;
 
     private SerialSchedulers() {}
 
-    /// Runs a task after all others that wait, and waits for it. Then the scheduler runs no more tasks: they would use
-    /// what this one has closed.
+    /// Runs a task after all queued tasks, waits for it, and closes the scheduler. No later task
+    /// may run, because it could use resources that this task has closed.
     public static void runLast(SerialScheduler scheduler, Runnable task) {
         runAndWait(scheduler, () -> {
             try {
@@ -22,7 +23,7 @@ public final class SerialSchedulers {
         });
     }
 
-    /// Runs a task after all others that wait, and waits for it.
+    /// Runs a task after all queued tasks, and waits until it has finished.
     public static void runAndWait(Executor executor, Runnable task) {
         CountDownLatch done = new CountDownLatch(1);
         executor.execute(() -> {

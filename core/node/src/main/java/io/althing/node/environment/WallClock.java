@@ -1,6 +1,7 @@
 package io.althing.node.environment;
 
-/// The time since 1970. Clocks of members can differ, and can be set.
+/// A clock that shows the milliseconds since 1970. The wall clocks of members can differ, and can
+/// jump in either direction.
 @FunctionalInterface
 public interface WallClock {
     long millis();

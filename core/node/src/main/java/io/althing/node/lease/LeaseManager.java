@@ -21,20 +21,23 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Renews and expires leases. The leader answers renewals and queries, whichever member receives
-/// them, and proposes expiries. Belongs to the lease executor.
+/// Renews and expires leases. Any member accepts renewals and queries, and forwards them to the
+/// leader. The leader answers them, and proposes the expiry of leases whose time is up. The state
+/// of this class is changed on the lease executor.
 ///
-/// Before it renews a lease, a leader confirms its leadership by a round of ReadIndex: one that was
-/// deposed while it was paused renews nothing.
+/// Before it renews a lease, the leader confirms its leadership as for a linearizable read. So a
+/// leader that was replaced while its process was paused renews nothing.
 public final class LeaseManager {
     private static final long TIMEOUT_TICK_NANOS = 200_000_000L;
     private static final long RETRY_NANOS = 50_000_000L;
     private static final int WAITING_MAX = 100_000;
 
-    /// Leases that end within this time share a log entry.
+    /// The minimum time between two runs of the expiry, so that leases that end close together
+    /// share a log entry.
     private static final long EXPIRY_PAUSE_NANOS = 20_000_000L;
 
-    /// One is applied while the next is replicated.
+    /// The maximum number of expiry commands in progress. With two, one can be applied while the
+    /// next is replicated.
     private static final int EXPIRIES_UNDER_WAY_MAX = 2;
 
     /// What the lease manager needs from its member.
@@ -43,7 +46,9 @@ public final class LeaseManager {
 
         void awaitLinearizable(Consumer<Outcome<StoreView>> reply);
 
-        /// @param ended called when it is applied or abandoned
+        /// Writes a command to the log.
+        ///
+        /// @param ended called when the command has been applied or has failed
         void propose(Command command, Runnable ended);
 
         void send(MemberId to, PeerMessage message);
@@ -59,14 +64,14 @@ public final class LeaseManager {
     private final TreeMap<Long, Waiting> waiting = new TreeMap<>();
     private long lastRequestId;
 
-    /// [#timers] has every lease that was granted up to this log index. The store may know later
-    /// ones already.
+    /// The log index up to which [#timers] knows all granted leases. The store may already contain
+    /// later ones.
     private long knownIndex;
 
-    /// How many commands of this term that end leases are not applied yet.
+    /// The number of expiry commands of this term that are proposed but not yet applied.
     private int expiriesUnderWay;
 
-    /// Runs [#expire] when the next lease can end; null while there is none.
+    /// The timer that runs [#expire] when the next lease can end; null if no timer is set.
     private @Nullable Cancellable expiry;
 
     private long expiryNanos;
@@ -98,10 +103,11 @@ public final class LeaseManager {
         });
     }
 
-    /// The store was replaced and has other leases.
+    /// Reloads all leases from the store, after a snapshot has replaced it.
     public void storeReplaced() {
         environment.leases().execute(() -> {
-            // Read first: of leases that are granted meanwhile, the notification is still to come.
+            // Read the index before the leases. A lease that is granted in between is still announced by a later
+            // notification.
             knownIndex = store.get().applied().index();
             timers.reset(store.get().leases(), now());
             scheduleExpiry();
@@ -133,7 +139,7 @@ public final class LeaseManager {
     private void expire() {
         lastExpiryNanos = now();
         long term = timers.term();
-        // A lease that is granted again with the same id after this point is another lease.
+        // The command carries this index, so that it spares a new lease that is granted later with the same id.
         long asOfIndex = knownIndex;
         while (expiriesUnderWay < EXPIRIES_UNDER_WAY_MAX) {
             List<Long> expired = timers.takeExpired(now());
@@ -172,7 +178,8 @@ public final class LeaseManager {
         }
     }
 
-    /// This member leads `term` and has applied all entries of earlier terms.
+    /// Starts to measure the time of leases, because this member now leads `term` and has applied
+    /// all entries of earlier terms.
     public void promoted(long term) {
         environment.leases().execute(() -> {
             timers.promote(term, now());
@@ -185,7 +192,9 @@ public final class LeaseManager {
         environment.leases().execute(timers::demote);
     }
 
-    /// @param index of the log entry that granted the lease, or of a later one
+    /// Starts the timer of a newly granted lease.
+    ///
+    /// @param index the index of the log entry that granted the lease, or of a later entry
     public void granted(Store.Lease lease, long index) {
         environment.leases().execute(() -> {
             timers.granted(lease, now());
@@ -198,7 +207,8 @@ public final class LeaseManager {
         environment.leases().execute(() -> timers.revoked(id));
     }
 
-    /// Proposes the expiry of a lease again soon, if it was proposed.
+    /// Handles a lease that an applied expiry command has left in place: if its expiry was
+    /// proposed, it is proposed again soon.
     public void expiryPostponed(long id) {
         environment.leases().execute(() -> {
             timers.postponed(id, now());
@@ -214,7 +224,8 @@ public final class LeaseManager {
         retrying(now() + timeoutNanos, attempt -> tryTimeToLive(leaseId, attempt), reply);
     }
 
-    /// Both requests can be repeated safely, so they wait for a new leader.
+    /// Runs an attempt, and repeats it until the deadline while there is no leader or the leader
+    /// changes. Renewals and queries are safe to repeat.
     private <T> void retrying(long deadlineNanos, Consumer<Consumer<Outcome<T>>> attempt, Consumer<Outcome<T>> reply) {
         attempt.accept(outcome -> {
             boolean isLeaderMissing = outcome instanceof Outcome.Unavailable<T>(var reason, var _)
@@ -269,8 +280,8 @@ public final class LeaseManager {
                 : Optional.of(new LeaseLife(leaseId, answer.grantedSeconds(), answer.remainingMillis() / 1000));
     }
 
-    /// Runs `action` on the lease executor once this member is known to have led `term` after this
-    /// call.
+    /// Confirms that this member still leads `term`, then runs `action` on the lease executor and
+    /// replies with its result.
     private <T> void confirmed(long term, Consumer<Outcome<T>> reply, Supplier<T> action) {
         dependencies.awaitLinearizable(outcome -> {
             switch (outcome) {
@@ -288,7 +299,10 @@ public final class LeaseManager {
         });
     }
 
-    /// @param replyReader returns empty if the other member does not lead
+    /// Sends a request to the leader, and passes the response to `reply`.
+    ///
+    /// @param replyReader extracts the result from the response; returns empty if the other member
+    ///     is not the leader
     private <A extends PeerMessage, T> void ask(
             LeaderInfo leaderInfo,
             LongFunction<PeerMessage> queryFactory,
@@ -374,7 +388,7 @@ public final class LeaseManager {
         confirmed(leaderInfo.term(), reply, answer);
     }
 
-    /// Ends all waiting requests, as the member stops.
+    /// Fails all waiting requests, because the member is stopping.
     public void stop() {
         for (Map.Entry<Long, Waiting> entry : waiting.entrySet()) {
             entry.getValue().reply.accept(new Outcome.Unavailable<>(Reason.STOPPED, false));

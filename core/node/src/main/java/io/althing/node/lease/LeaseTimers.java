@@ -9,35 +9,39 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The remaining time of leases, on the monotonic clock of the leader. Belongs to the lease
-/// executor.
+/// Tracks the remaining time of all leases, on the leader's monotonic clock. Used on the lease
+/// executor only.
 ///
-/// Every member knows the leases; only the leader measures their time. A new leader gives every
-/// lease its full time to live again plus one election timeout, so a lease may last longer than it
-/// was granted, never shorter.
+/// Every member knows the leases, but only the leader measures their time. A new leader gives every
+/// lease its full time to live (TTL) again, plus one election timeout. So a lease may last longer
+/// than it was granted for, but never shorter.
 ///
-/// Leases of equal TTL are in one queue: a lease that is granted or renewed later ends later, so a
-/// renewal moves it to the end, and only the heads are checked, when one of them can be due. So a
-/// renewal costs O(1), and a million leases that are renewed in time cost nothing else. Becoming
-/// leader costs O(1), too: renewals of earlier terms count as made at the moment of promotion, which
-/// changes no order within a queue. A timer wheel would have to be rebuilt.
+/// Leases with the same TTL are kept in one queue, in the order of their last renewal, which is
+/// also the order in which they end. A renewal only moves the lease to the end of its queue, and
+/// only the head of each queue must be checked for expiry. So leases that are renewed in time cause
+/// no other work, even if there are a million.
+///
+/// Becoming leader needs no pass over the leases either. Renewals from earlier terms all count as
+/// made at the same moment of the new term, which changes no order within a queue. A timer wheel
+/// would have to be rebuilt.
 final class LeaseTimers {
-    /// At most so many leases expire in one command, so that other writes wait for some hundredths
-    /// of a second at most.
+    /// The maximum number of leases that one command expires. It keeps other writes from waiting
+    /// more than a few hundredths of a second.
     private static final int EXPIRY_BATCH_MAX = 250;
 
     /// An expiry that was proposed and not applied is proposed again after this time.
     private static final long PROPOSE_AGAIN_NANOS = 3_000_000_000L;
 
-    /// A longer time to live (more than 60 years) is treated as this one, so that nanoseconds never
-    /// overflow.
+    /// The longest time to live, which is more than 60 years. Longer values are capped, so that the
+    /// nanoseconds never overflow.
     private static final long TTL_MILLIS_MAX = 2_000_000_000_000L;
 
     private static final class LeaseTimer {
         final long id;
         final long ttlMillis;
 
-        /// When it was granted or last renewed; valid only in `term`.
+        /// When the lease was granted or last renewed, which is valid only in `term`. While
+        /// `isExpiring` is set, it is when the expiry was proposed.
         long fromNanos;
 
         long term;
@@ -49,12 +53,13 @@ final class LeaseTimers {
         }
     }
 
-    /// Leases of equal TTL, the last renewed one at the end.
+    /// The leases with the same TTL, in the order of their last renewal.
     private static final class TtlQueue implements Comparable<TtlQueue> {
         final long ttlMillis;
         final LinkedHashMap<Long, LeaseTimer> leases = new LinkedHashMap<>();
 
-        /// None of the leases ends earlier. Changes only while the queue is not in [#byDue].
+        /// No lease of this queue ends before this time. It may be changed only while the queue is
+        /// not in [#byDue], which is sorted by it.
         long dueNanos;
 
         TtlQueue(long ttlMillis, long dueNanos) {
@@ -72,16 +77,17 @@ final class LeaseTimers {
     private final long electionTimeoutNanos;
     private final TreeMap<Long, LeaseTimer> lives = new TreeMap<>();
 
-    /// By TTL. None is empty.
+    /// The queues by their TTL. No queue is empty.
     private final TreeMap<Long, TtlQueue> queues = new TreeMap<>();
 
-    /// The same queues, by the time at which their leases can end.
+    /// The same queues, sorted by the earliest time at which one of their leases can end.
     private final TreeSet<TtlQueue> byDue = new TreeSet<>();
 
     private final LinkedHashMap<Long, LeaseTimer> proposed = new LinkedHashMap<>();
     private long term;
 
-    /// No lease counts as renewed before this point of `term`.
+    /// The earliest time from which a TTL is counted in this term: the moment of becoming leader,
+    /// plus one election timeout.
     private long floorNanos;
 
     LeaseTimers(long electionTimeoutNanos) {
@@ -97,7 +103,8 @@ final class LeaseTimers {
         leases.forEach(lease -> granted(lease, nowNanos));
     }
 
-    /// This member leads `newTerm` and has applied everything of earlier terms.
+    /// Starts to measure time, because this member now leads `newTerm` and has applied all entries
+    /// of earlier terms.
     void promote(long newTerm, long nowNanos) {
         demote();
         term = newTerm;
@@ -113,7 +120,7 @@ final class LeaseTimers {
         proposed.clear();
     }
 
-    /// The term for which time is kept, or 0.
+    /// Returns the term in which this member measures the time of leases, or 0 if it does not lead.
     long term() {
         return term;
     }
@@ -158,7 +165,7 @@ final class LeaseTimers {
         }
     }
 
-    /// Makes a proposed expiry due again at once, if there is one for this lease.
+    /// If the expiry of this lease was proposed, makes it due to be proposed again at once.
     void postponed(long id, long nowNanos) {
         LeaseTimer leaseTimer = proposed.get(id);
         if (leaseTimer != null) {
@@ -189,8 +196,8 @@ final class LeaseTimers {
         return fromNanos + Math.min(leaseTimer.ttlMillis, TTL_MILLIS_MAX) * 1_000_000L;
     }
 
-    /// Returns for how long [#takeExpired] will return nothing, unless a lease with a shorter TTL is
-    /// granted; `Long.MAX_VALUE` if there is nothing to wait for.
+    /// Returns how long [#takeExpired] will certainly return nothing, unless a lease with a shorter
+    /// TTL is granted meanwhile. Returns `Long.MAX_VALUE` if there is nothing to wait for.
     long idleNanos(long nowNanos) {
         if (term == 0) {
             return Long.MAX_VALUE;
@@ -202,12 +209,13 @@ final class LeaseTimers {
         return Math.max(0, idleNanos);
     }
 
-    /// When to propose an expiry again.
+    /// Returns the time at which an expiry that was proposed but not applied is proposed again.
     private static long againNanos(LeaseTimer expiring) {
         return expiring.fromNanos + PROPOSE_AGAIN_NANOS;
     }
 
-    /// Returns the leases whose expiry is to be proposed now; call again until it returns null.
+    /// Returns the next group of leases whose expiry must be proposed now, or null if there is
+    /// none. Call it again until it returns null.
     @Nullable
     List<Long> takeExpired(long nowNanos) {
         if (term == 0) {

@@ -16,7 +16,7 @@ public final class AutoCompaction {
     private static final Duration EVERY_MAX = Duration.ofHours(1);
     private static final Duration BY_REVISION_EVERY = Duration.ofMinutes(5);
 
-    /// The retention period is divided into this many steps.
+    /// The number of times that the revision is sampled in each interval between two compactions.
     private static final int STEPS = 10;
 
     private static final System.Logger LOG = System.getLogger(AutoCompaction.class.getName());
@@ -26,7 +26,7 @@ public final class AutoCompaction {
     private final MonotonicClock clock;
     private final CompactionPolicy policy;
 
-    /// The store's revision at each step of the retention period, oldest first.
+    /// The store's revision at each sample within the retention period, the oldest first.
     private final ArrayDeque<Long> samples = new ArrayDeque<>();
 
     private long lastNanos;

@@ -15,7 +15,8 @@ public final class ClockMonitor {
     private static final System.Logger LOG = System.getLogger(ClockMonitor.class.getName());
     private static final long REPORT_NANOS = 1_000_000_000L;
 
-    /// Clocks that are set at the same moment seem to disagree until their next reports arrive.
+    /// A finding is logged only after this many rounds of reports. Clocks that are all set at the
+    /// same moment seem to disagree until their next reports arrive.
     private static final int ROUNDS_BEFORE_ALARM = 3;
 
     private enum Finding {
@@ -35,7 +36,9 @@ public final class ClockMonitor {
     private Finding logged = Finding.NONE;
     private int differingRounds;
 
-    /// @param incarnation drawn at random at each start of this member
+    /// Creates the monitor.
+    ///
+    /// @param incarnation a random number that is new at each start of this member
     public ClockMonitor(
             ClusterClock clock, Raft raft, PeerNetwork network, MonotonicClock monotonicClock, long incarnation) {
         this.clock = clock;
@@ -45,24 +48,25 @@ public final class ClockMonitor {
         this.incarnation = incarnation;
     }
 
-    /// Requests the clocks of another member. Any thread.
+    /// Asks another member for a report of its clocks. Thread-safe.
     public void ask(MemberId peer) {
         network.send(peer, new ClockQuery(incarnation, monotonicClock.nanoTime()));
     }
 
-    /// Reports this member's clocks at once, so that the report precedes the replies to later
-    /// messages. Any thread.
+    /// Answers a query with this member's clocks. It does so at once, so that the report arrives
+    /// before the replies to the peer's later messages. Thread-safe.
     public void answer(MemberId from, ClockQuery query) {
         network.send(from, clock.report(query));
         if (!clock.hasReportOf(from)) {
-            // The peer could not answer an earlier query if it had no connection to this member yet.
+            // Ask again: the peer could not answer an earlier query if it was not yet connected to this member.
             ask(from);
         }
     }
 
-    /// Another member has reported its clocks. Any thread.
+    /// Handles another member's report of its clocks. Thread-safe.
     public void received(MemberId from, ClockReport report) {
-        // The monotonic clock of an earlier process says nothing about the age of a report.
+        // Ignore the answer to a query from before a restart: its age cannot be computed with this process's
+        // monotonic clock.
         if (report.query().incarnation() == incarnation) {
             clock.reported(from, report);
         }

@@ -11,22 +11,23 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Keeps a member's disks from filling up. The [StorageQuota] limits current data only; old
-/// versions, the log and other programs use space too, and a member that cannot write stops. All
-/// members store the same data, so their disks fill up together.
+/// Keeps a member's disks from filling up, because a member that cannot write stops. The
+/// [StorageQuota] is not enough for this: it limits only current data, while old versions, the
+/// journal and other programs use space too. All members store the same data, so their disks tend
+/// to fill up together.
 ///
-/// If the free space of one member falls below its reserve, an alarm makes all members refuse new
-/// data. After a compaction the freed space is returned to the file system. With twice the reserve
-/// the alarm ends automatically; after a restart of the member the reserve is enough. Used on one
-/// thread only.
+/// If the free space of one member falls below a *reserve*, an alarm makes all members refuse new
+/// data. While the alarm is raised, space that a compaction has freed is returned to the file
+/// system. The alarm ends automatically when twice the reserve is free; after a restart of the
+/// member, the reserve itself is enough. Used on one thread only.
 public final class DiskSpaceMonitor {
-    /// The space that a compaction of the store needs while it runs.
+    /// The usual reserve, which is the temporary space that the engine needs to merge its files.
     private static final long RESERVE_BYTES_MAX = 1L << 30;
 
-    /// On a small volume the reserve is a tenth.
+    /// On a small volume, the reserve is the volume's size divided by this number.
     private static final int RESERVE_SHARE = 10;
 
-    /// The values of [DiskSpace#directory].
+    /// The two possible values of [DiskSpace#directory].
     static final String DATA = "data";
 
     static final String JOURNAL = "journal";
@@ -38,7 +39,8 @@ public final class DiskSpaceMonitor {
     private final SerialScheduler scheduler;
     private final Volumes volumes;
 
-    /// The directories whose disk had too little space, and does not have twice the reserve yet.
+    /// The directories whose free space has fallen below the reserve, and has not yet risen to
+    /// twice the reserve.
     private final Set<String> lowDirectories = new HashSet<>();
 
     /// The compacted revision when the store's files were last defragmented.
@@ -46,10 +48,14 @@ public final class DiskSpaceMonitor {
 
     /// The file systems that the member writes to.
     public interface Volumes {
-        /// @throws IOException if the space cannot be read
+        /// Returns the free and the total space of each file system.
+        ///
+        /// @throws IOException if the space cannot be determined
         List<DiskSpace> space() throws IOException;
     }
 
+    /// The space of one file system.
+    ///
     /// @param directory what the file system holds: `data` or `journal`
     /// @param freeBytes the space that this process may still use
     /// @param totalBytes the size of the file system
@@ -66,7 +72,8 @@ public final class DiskSpaceMonitor {
             return freeBytes >= 2 * reserveBytes();
         }
 
-        /// A compaction of keys does not make the journal smaller.
+        /// Returns advice for the operator. It differs for the journal's disk, because compacting
+        /// keys does not shrink the journal.
         String remedy() {
             return directory.equals(JOURNAL)
                     ? "free space on the disk of --wal-dir, or enlarge it"
@@ -90,7 +97,8 @@ public final class DiskSpaceMonitor {
             try {
                 check(volumes.space());
             } catch (IOException | EngineClosedException _) {
-                // Disk errors are reported by the next write. A closed store is being replaced.
+                // Ignore both: the next write reports a disk error, and a closed store is being replaced by a
+                // snapshot.
             }
             scheduleNext();
         });
@@ -116,7 +124,7 @@ public final class DiskSpaceMonitor {
                     log(System.Logger.Level.INFO, "disk_space_freed", diskSpace, "new data is accepted again"));
             member.write(new Command.ClearAlarm(own), outcome -> {});
         } else if (isRaised && defragmentedRevision < store.compactedRevision() && store.isCompactionDone()) {
-            // The engine does this by itself only when new data is written.
+            // Defragment explicitly, because the engine frees the space by itself only while new data is written.
             defragmentedRevision = store.compactedRevision();
             store.defragment();
         }

@@ -7,9 +7,9 @@ import io.althing.raft.RaftRole;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Transfers leadership away from a member whose disk does not respond. Heartbeats need no disk, so
-/// the other members would not notice, while every write that needs this disk for its majority
-/// waits. Used on the core thread only.
+/// Transfers leadership away from a member whose disk has stopped responding. Heartbeats need no
+/// disk, so the other members would not notice the problem. Meanwhile, every write that needs this
+/// member for its majority would wait. Used on the core thread only.
 public final class DiskStallMonitor {
     private static final System.Logger LOG = System.getLogger(DiskStallMonitor.class.getName());
 
@@ -20,8 +20,10 @@ public final class DiskStallMonitor {
     private boolean isStalled;
     private long nextAttemptNanos;
 
-    /// @param stalledNanos how long the current journal write has taken so far
-    /// @param timeoutNanos how long a write may take
+    /// Creates the monitor.
+    ///
+    /// @param stalledNanos returns how long the current journal write has taken so far
+    /// @param timeoutNanos the disk counts as stalled when a write takes this long
     public DiskStallMonitor(Raft raft, LongSupplier stalledNanos, Consumer<RaftInput> step, long timeoutNanos) {
         this.raft = raft;
         this.stalledNanos = stalledNanos;

@@ -18,6 +18,8 @@ public final class MemberVolumes implements DiskSpaceMonitor.Volumes {
         this.journal = journal;
     }
 
+    /// Looks up the file systems of the two directories.
+    ///
     /// @throws IOException if a directory does not exist
     public static MemberVolumes of(Path dataDirectory, Path journalDirectory) throws IOException {
         return new MemberVolumes(Files.getFileStore(dataDirectory), Files.getFileStore(journalDirectory));

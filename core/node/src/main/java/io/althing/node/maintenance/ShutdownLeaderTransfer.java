@@ -26,6 +26,9 @@ public final class ShutdownLeaderTransfer {
     private long endNanos;
     private long nextAttemptNanos;
 
+    /// Creates the transfer without starting it.
+    ///
+    /// @param names returns the name of a member, for the log
     /// @param attemptNanos how long one attempt may take
     public ShutdownLeaderTransfer(
             Raft raft,
@@ -40,8 +43,8 @@ public final class ShutdownLeaderTransfer {
         this.attemptNanos = attemptNanos;
     }
 
-    /// Runs `done` once another member leads, no other member can lead, or a timeout has passed; at
-    /// once if this member does not lead.
+    /// Starts the transfer. Runs `done` when another member leads, when no other member can lead,
+    /// or after a timeout. If this member is not the leader, runs `done` at once.
     public void begin(long nowNanos, Runnable done) {
         if (!leadership.get().isSelf()) {
             done.run();
@@ -64,7 +67,8 @@ public final class ShutdownLeaderTransfer {
         }
     }
 
-    /// The new leader must be known, so that requests in progress can be forwarded to it.
+    /// Returns whether another member is known to lead. Merely stepping down is not enough, because
+    /// requests in progress must be forwarded to the new leader.
     private boolean isOver() {
         LeaderInfo now = leadership.get();
         return !now.isSelf() && now.leader() != null;

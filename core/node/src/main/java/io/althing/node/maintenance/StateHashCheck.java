@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 public final class StateHashCheck {
     private static final System.Logger LOG = System.getLogger(StateHashCheck.class.getName());
 
-    /// The least time between two checks that this member requests because of failures at apply.
+    /// The minimum time between two checks that this member requests because a command failed with
+    /// an exception.
     private static final long AFTER_FAILURE_NANOS = 5_000_000_000L;
 
     private final Raft raft;
@@ -37,7 +38,10 @@ public final class StateHashCheck {
     private long nextNanos;
     private long nextAfterFailureNanos;
 
-    /// @param everyNanos the interval; 0 for never
+    /// Creates the check.
+    ///
+    /// @param names returns the name of a member, for the log
+    /// @param everyNanos the interval between periodic checks; 0 for none
     public StateHashCheck(
             Raft raft,
             Environment environment,
@@ -68,8 +72,9 @@ public final class StateHashCheck {
         }
     }
 
-    /// Any member requests this check, as the failure may have happened at no other. It repeats the
-    /// request until it has applied a check after the failure.
+    /// Requests an extra check if a command has failed with an exception on this member. A follower
+    /// does so too, because the other members may not have had the failure. The request is repeated
+    /// until a check after the failure has been applied.
     private void checkAfterFailure(long nowNanos) {
         long failureIndex = environment.metrics().applyHealth.lastFailureIndex;
         if (failureIndex != 0 && failureIndex >= checkedIndex && nowNanos - nextAfterFailureNanos >= 0) {
@@ -78,7 +83,7 @@ public final class StateHashCheck {
         }
     }
 
-    /// This member has applied a check.
+    /// Reports this member's state hash to the leader, after the member has applied a check entry.
     public void checked(long index, long stateHash) {
         checkedIndex = index;
         Raft.RaftStatus status = raft.status();
@@ -90,7 +95,8 @@ public final class StateHashCheck {
         }
     }
 
-    /// A member's report; only the newest check counts.
+    /// On the leader, records the hash that a member has reported, and compares the hashes. Reports
+    /// for older checks are ignored.
     public void reported(MemberId from, long index, long stateHash) {
         Raft.RaftStatus status = raft.status();
         if (index < reportedIndex || status.role() != RaftRole.LEADER) {

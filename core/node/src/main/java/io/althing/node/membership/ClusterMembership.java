@@ -27,18 +27,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The members, their addresses and their data directories: the configuration in force, joined with
-/// the published data of each member. Passes the known members on to the network. May be used from
-/// any thread.
+/// This member's view of the cluster: the members with their names, addresses and data directories.
+/// It combines the Raft configuration with the records that members have published in the store,
+/// and tells the network which peers to connect to. Thread-safe.
 ///
-/// This member keeps connections to all members with a known address until their removal is
-/// certain. The leader may be missing in the configuration in force here, which may never be
-/// committed, or may have been added after the end of this log. Without a connection to it this
-/// member would never catch up.
+/// This member stays connected to every member with a known address until that member's removal is
+/// certain. The Raft configuration here is not enough to decide that: it may never be committed, or
+/// the leader may have been added after the end of this member's log. Without a connection to the
+/// leader, this member would never catch up.
 public final class ClusterMembership {
     private static final System.Logger LOG = System.getLogger(ClusterMembership.class.getName());
 
-    /// More than are ever added while one member is down.
+    /// The maximum number of remembered peers that this member's log does not know yet. It is far
+    /// more than are normally added while one member is down.
     private static final int UNKNOWN_PEERS_MAX = 16;
 
     private final MemberOptions options;
@@ -46,10 +47,11 @@ public final class ClusterMembership {
     private final MembershipChange.Publish self;
     private final PeerNetwork peerNetwork;
     private final Consumer<String> unsupportedLevelHandler;
-    /// When each connected peer was connected.
+    /// For each connected peer, the monotonic time at which the connection was established.
     private final Map<MemberId, Long> connectedSince = new ConcurrentHashMap<>();
     private final SortedMap<MemberId, List<String>> unknownPeers = new TreeMap<>();
-    /// The directory with which each voter has connected to this member since its start.
+    /// For each voter, the id of the data directory with which it has connected since this member
+    /// started.
     private final SortedMap<MemberId, UUID> connectedDirectories = new TreeMap<>();
     private boolean hasElection;
     private MembershipState membershipState = MembershipState.NONE;
@@ -58,8 +60,10 @@ public final class ClusterMembership {
     private volatile boolean isMarkedRemoved;
     private volatile MemberNames names = MemberNames.NONE;
 
-    /// @param unsupportedLevelHandler called if the cluster uses a feature level that this member
-    ///     does not support
+    /// Creates the view from the bootstrap information.
+    ///
+    /// @param unsupportedLevelHandler called with a message if the cluster uses a feature level
+    ///     that this member does not support
     public ClusterMembership(
             MemberOptions options,
             BootstrapInfo bootstrapInfo,
@@ -91,9 +95,10 @@ public final class ClusterMembership {
         membership(store::membership);
     }
 
-    /// The data that this member has to publish; null if it is published.
+    /// Returns the command that publishes this member's name, client URLs and data directory.
+    /// Returns null if the store already has these values, or if this member was removed.
     ///
-    /// @param modules the numbers of its state machine modules, sorted
+    /// @param modules the sorted numbers of this member's state machine modules
     public synchronized MembershipChange.@Nullable Publish pendingPublication(List<Integer> modules) {
         MemberRecord known = membershipState.members().get(self.id());
         boolean isKnown = known != null
@@ -107,13 +112,13 @@ public final class ClusterMembership {
         return self.withModules(modules);
     }
 
-    /// The last configuration in the log, committed or not.
+    /// Sets the latest Raft configuration in the log, whether or not it is committed.
     public synchronized void configuration(Configuration inForce) {
         configuration = inForce;
         updateNetwork();
     }
 
-    /// The last configuration that is applied.
+    /// Sets the latest Raft configuration that has been applied.
     public synchronized void applied(Configuration committed) {
         applied = committed;
         updateNetwork();
@@ -123,7 +128,10 @@ public final class ClusterMembership {
         return applied;
     }
 
-    /// @param newest read while no other thread reports an older one
+    /// Updates the members' records from the store.
+    ///
+    /// @param newest returns the current records. It is called under this object's lock, so that a
+    ///     slower thread cannot overwrite newer records with older ones
     public synchronized void membership(Supplier<MembershipState> newest) {
         MembershipState before = membershipState;
         membershipState = newest.get();
@@ -141,8 +149,8 @@ public final class ClusterMembership {
         updateNetwork();
     }
 
-    /// A member of this cluster connects that this log does not contain yet. If it is the leader,
-    /// it needs a connection back to replicate that entry.
+    /// Remembers a member of this cluster that has connected, but that this member's log does not
+    /// contain yet. If it is the leader, this member must connect back to it in order to catch up.
     public synchronized void addUnknownPeer(MemberId id, List<String> urls) {
         if (unknownPeers.size() < UNKNOWN_PEERS_MAX
                 && !membershipState.removed().contains(id.value())) {
@@ -151,13 +159,13 @@ public final class ClusterMembership {
         }
     }
 
-    /// A peer connects with this data directory.
+    /// Records the data directory with which a peer has connected.
     ///
-    /// A founding member votes and acknowledges entries before its directory is published in the
-    /// log. If it lost its disk in between and voted again, two leaders could be elected in one
-    /// term, and acknowledged writes be lost. So from the first election on, the directory with
-    /// which it has connected must not change. Before that it has not voted yet, and may start
-    /// again with an empty one.
+    /// An initial member votes and acknowledges entries before its directory is published in the
+    /// log. If it lost its disk in that period and voted again, two leaders could be elected in one
+    /// term, and acknowledged writes could be lost. So from the first election on, a peer must keep
+    /// the directory with which it has connected. Before the first election it has not voted, and
+    /// may restart with an empty directory.
     public synchronized void accepted(MemberId peer, UUID directory) {
         if (configuration.isVoter(peer)
                 && !directory.equals(connectedDirectories.put(peer, directory))
@@ -166,7 +174,8 @@ public final class ClusterMembership {
         }
     }
 
-    /// Called before this member requests votes.
+    /// Notes that an election has begun or that a leader is known. From then on, peers must keep
+    /// their data directories. This is called before this member requests votes.
     public synchronized void roleChanged(LeaderInfo leaderInfo) {
         boolean isElection = leaderInfo.leader() != null || leaderInfo.role() == RaftRole.CANDIDATE;
         if (isElection && !hasElection) {
@@ -179,7 +188,8 @@ public final class ClusterMembership {
         connectedSince.putIfAbsent(peer, nowNanos);
     }
 
-    /// Returns what log lines and messages call the member: see [MemberNames]. Never blocks.
+    /// Returns the member's name for log lines and messages, or its id if the name is not known;
+    /// see [MemberNames]. Never blocks.
     public String nameOf(MemberId id) {
         return names.nameOf(id);
     }
@@ -196,8 +206,8 @@ public final class ClusterMembership {
         connectedSince.remove(peer);
     }
 
-    /// The other members report that this one was removed. Its own log may never contain that
-    /// entry, as the leader sends it nothing more.
+    /// Records that another member has reported this member as removed. This member's own log may
+    /// never get the entry of its removal, because the leader sends it nothing more.
     public void markRemoved() {
         isMarkedRemoved = true;
     }
@@ -213,7 +223,7 @@ public final class ClusterMembership {
                 && !configuration.members().contains(id);
     }
 
-    /// The rules for changes, based on the current state of this member.
+    /// Returns the safety rules for membership changes, based on what this member knows now.
     synchronized MembershipRules rules(long nowNanos) {
         return new MembershipRules(
                 membershipState, configuration, options.connectedMin(), id -> connectedNanos(id, nowNanos));
@@ -256,7 +266,7 @@ public final class ClusterMembership {
         peerNetwork.knownPeers(new KnownPeers(urls, directories, unpublished, removed, names));
     }
 
-    /// Whether another member now uses this member's address.
+    /// Returns whether the replacement of the given member has taken over that member's address.
     private boolean isReplaced(MemberId id) {
         MemberRecord successor = membershipState.replacementOf(id.value());
         return successor != null

@@ -16,9 +16,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Raises the cluster's feature level once all members support a higher one, while this member
-/// leads; publishes the level and the state machine modules of this member; and refuses what a member
-/// does not support. Instance methods belong to the executor of consensus.
+/// Keeps the cluster from using anything that one of its members does not support. It has three
+/// tasks:
+///
+/// - It publishes this member's feature level and state machine modules.
+/// - On the leader, it raises the cluster's feature level once all members support a higher one.
+/// - It refuses commands that need a higher level, or a module that a member lacks.
+///
+/// The instance methods are used on the core thread only.
 public final class FeatureGate {
     private static final long RETRY_NANOS = 1_000_000_000L;
 
@@ -53,7 +58,8 @@ public final class FeatureGate {
         if (common > now.featureLevel() && raft.status().role() == RaftRole.LEADER) {
             propose(new Command.RaiseFeatureLevel(common), nowNanos);
         } else if (self != null && pending != null && self.directory().equals(pending.directory())) {
-            // After a restart in an idle cluster, no applied entry causes the publication.
+            // Publish from here too: after a restart in an idle cluster, no newly applied entry triggers the
+            // publication.
             propose(pending, nowNanos);
         } else if (self != null && self.hasStarted() && !self.modules().equals(modules)) {
             propose(
@@ -69,7 +75,7 @@ public final class FeatureGate {
         }
     }
 
-    /// The same change is repeated only after a while.
+    /// Proposes a change, unless the same change was proposed less than a second ago.
     private void propose(Command change, long nowNanos) {
         if (!change.equals(proposed) || nowNanos - proposedNanos >= RETRY_NANOS) {
             proposed = change;
@@ -78,8 +84,8 @@ public final class FeatureGate {
         }
     }
 
-    /// Whether a new cluster is still to reach the level that its started members support. Until then
-    /// it refuses requests that need that level.
+    /// Returns whether a new cluster has yet to raise its feature level to the one that its started
+    /// members support. Until then, it refuses requests that need that level.
     public static boolean isPending(MembershipState membershipState) {
         var members = membershipState.members().values();
         return membershipState.featureLevel() == FeatureLevel.FIRST
@@ -89,8 +95,8 @@ public final class FeatureGate {
                         .allMatch(member -> member.featureLevel() > FeatureLevel.FIRST);
     }
 
-    /// Why a command must not be written into the log, as some member does not support it; null if
-    /// it may. A member stops when it meets an unknown command.
+    /// Returns a refusal if some member could not apply the command, or null if the command may be
+    /// written to the log. A member would stop at a command that it does not know.
     public static @Nullable ModuleRejection refusal(
             Command command, MembershipState membershipState, StateMachineModules modules) {
         return switch (command.unwrap()) {
@@ -128,7 +134,8 @@ public final class FeatureGate {
                         + ": add it to the class path of that member and restart it");
     }
 
-    /// Why a member must not take part in a cluster of this feature level; null if it may.
+    /// Returns an error message if the member does not support the cluster's feature level, and
+    /// otherwise null.
     public static @Nullable String refusal(int featureLevel, MemberOptions options) {
         return featureLevel <= options.featureLevelMax()
                 ? null

@@ -14,10 +14,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Finds out the [ClusterHealth]. Only the leader hears from all members, so the others ask it, and
-/// only when a caller needs the result. Used on the core thread only, unless noted.
+/// Determines the [ClusterHealth]. Only the leader hears from all members, so a follower asks the
+/// leader whenever a caller needs the result. Used on the core thread only, unless noted.
 public final class HealthQueries {
-    /// Further callers get this member's own view at once.
+    /// The maximum number of callers that wait for the leader's answer. Further callers get this
+    /// member's own view at once.
     private static final int WAITING_MAX = 10_000;
 
     private final Raft raft;
@@ -31,7 +32,7 @@ public final class HealthQueries {
     /// The callers that share the query in flight.
     private final List<Consumer<ClusterHealth>> waiting = new ArrayList<>();
 
-    /// When that query was sent, which is also its id.
+    /// When the current query to the leader was sent. This time also serves as the id of the query.
     private long sentNanos;
 
     public HealthQueries(Raft raft, ClusterMembership membership, Environment environment, long electionTimeoutNanos) {
@@ -43,7 +44,7 @@ public final class HealthQueries {
         this.leaderContactNanos = startNanos;
     }
 
-    /// A message of consensus has arrived. Any thread.
+    /// Records that a Raft message has arrived from a peer. Thread-safe.
     public void contacted(MemberId peer, boolean isLeader, long nowNanos) {
         lastContactNanos.put(peer, nowNanos);
         if (isLeader) {
@@ -51,13 +52,14 @@ public final class HealthQueries {
         }
     }
 
-    /// The time since another member was heard as the leader, or this one led. Any thread.
+    /// Returns the time since this member last heard from a leader, or was the leader itself.
+    /// Thread-safe.
     public Duration sinceLeaderContact() {
         long contactNanos = leaderContactNanos;
         return Duration.ofNanos(environment.monotonicClock().nanoTime() - contactNanos);
     }
 
-    /// Calls back within an election timeout.
+    /// Determines the cluster's health, and calls back within an election timeout.
     public void request(Consumer<ClusterHealth> reply) {
         Raft.RaftStatus status = raft.status();
         MemberId leader = status.leader();
@@ -110,7 +112,7 @@ public final class HealthQueries {
         for (MemberId id : status.configuration().members()) {
             boolean isSelf = id.equals(status.self());
             long silenceNanos = isSelf ? 0 : Math.max(0, nowNanos - lastContactNanos.getOrDefault(id, startNanos));
-            // Followers send each other nothing, so their silence has no meaning.
+            // Only the leader judges by silence, because followers normally send no Raft messages to each other.
             boolean isAlive =
                     isSelf || (membership.isConnected(id) && (!isLeader || silenceNanos < electionTimeoutNanos));
             Raft.PeerProgress peer = progress.get(id);

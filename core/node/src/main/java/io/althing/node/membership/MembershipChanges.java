@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Membership changes that clients request. Each is written to the log as the wanted membership,
-/// and answered once the configuration in force here matches it. All methods but [#request] are for
-/// the core thread.
+/// Executes the membership changes that clients request. A change is first written to the log as
+/// the intended membership. The client is answered once the applied Raft configuration reflects the
+/// change. All methods except [#request] are used on the core thread only.
 public final class MembershipChanges {
     private static final System.Logger LOG = System.getLogger(MembershipChanges.class.getName());
 
@@ -40,7 +40,11 @@ public final class MembershipChanges {
     private final List<Waiting> waiting = new ArrayList<>();
     private final LogThrottle refusals = new LogThrottle();
 
-    /// @param promotionNanos a learner that has not caught up within this time is not ready
+    /// Creates the handler.
+    ///
+    /// @param timeoutNanos how long a change may take to come into force
+    /// @param promotionNanos a promotion is cancelled if the learner has not caught up within this
+    ///     time
     public MembershipChanges(
             Supplier<StoreView> store,
             ClusterMembership clusterMembership,
@@ -58,9 +62,9 @@ public final class MembershipChanges {
         this.promotionNanos = promotionNanos;
     }
 
-    /// May be called from any thread.
+    /// Checks a change and writes it to the log. Thread-safe.
     ///
-    /// @param caller null for a member itself
+    /// @param caller null if a member itself requests the change
     public void request(
             @Nullable Caller caller, MembershipChange command, long nowNanos, Consumer<Outcome<CommandResult>> reply) {
         StoreView now = store.get();
@@ -80,7 +84,8 @@ public final class MembershipChanges {
         }
     }
 
-    /// The client receives etcd's error text, which does not say what to do.
+    /// Logs advice for a refused change, because the client gets only etcd's error text, which does
+    /// not say what to do.
     private void logRefusal(Reason refusal, long nowNanos) {
         if (refusal == Reason.UNHEALTHY && refusals.admit(refusal.name(), nowNanos) >= 0) {
             LOG.log(

@@ -8,10 +8,12 @@ import io.althing.store.cluster.MembershipState;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Brings the configuration in force to the wanted membership while this member leads. A new leader
-/// continues where the last one stopped. Used on the core thread only.
+/// On the leader, changes the Raft configuration step by step until it matches the intended
+/// membership in the store. A new leader continues where the previous one stopped. Used on the core
+/// thread only.
 public final class MembershipReconciler {
-    /// No caller waits for the result: an illegal change is refused, and tried again.
+    /// The proposal id for changes whose result is ignored. If Raft refuses a change, a later tick
+    /// tries again.
     private static final long NO_PROPOSAL_ID = 0;
 
     private final Raft raft;
@@ -21,6 +23,8 @@ public final class MembershipReconciler {
     private long commitIndexBefore = Long.MAX_VALUE;
     private long nextTransferNanos = Long.MIN_VALUE;
 
+    /// Creates the reconciler.
+    ///
     /// @param transferNanos how long one attempt to transfer leadership may take
     public MembershipReconciler(
             Raft raft, Supplier<MembershipState> membership, Consumer<RaftInput> step, long transferNanos) {

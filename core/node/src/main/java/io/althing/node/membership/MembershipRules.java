@@ -20,8 +20,11 @@ final class MembershipRules {
     private final @Nullable Duration connectedMin;
     private final ToLongFunction<MemberId> connectedNanos;
 
-    /// @param connectedMin as in [MemberOptions]
-    /// @param connectedNanos how long a member has been connected; negative if it is not
+    /// Creates the rules for one state of the cluster.
+    ///
+    /// @param connectedMin see [MemberOptions]
+    /// @param connectedNanos returns how long a member has been connected, or a negative number if
+    ///     it is not connected
     MembershipRules(
             MembershipState membershipState,
             Configuration configuration,
@@ -56,12 +59,13 @@ final class MembershipRules {
         return voters / 2 + 1;
     }
 
-    /// The new member counts as down, even if it is to be a learner.
+    /// Checks that the connected voters would still be a majority with one more voter. The new
+    /// member is assumed to be down, and this check applies even if it is added as a learner.
     private @Nullable Reason refusalOfAddition(MembershipChange.Add add, Duration connectedMin) {
         List<MemberRecord> present = voters();
         if (present.size() == 1) {
-            // With two members both are needed for a majority, so the second one can only be added
-            // without it.
+            // Always allow the second member. A majority of two includes the new member, so the check below could
+            // never pass.
             return null;
         }
         int majority = majority(present.size() + 1);
@@ -79,7 +83,8 @@ final class MembershipRules {
         List<MemberRecord> present = voters();
         List<MemberRecord> rest =
                 present.stream().filter(each -> each.id() != id).toList();
-        // A cluster without any voter could not even add a new one.
+        // Even with the checks switched off, one started voter must remain. Otherwise the cluster could not even
+        // add a member.
         int majority = connectedMin == null ? 1 : majority(rest.size());
         if (hasStarted(rest) < majority) {
             return Reason.NOT_ENOUGH_STARTED;
@@ -87,14 +92,15 @@ final class MembershipRules {
         if (connectedMin == null) {
             return null;
         }
-        // The removal of a member that is down costs no connected member.
+        // Removing a member that is down does not reduce the number of connected members.
         long connected = isConnected(member, Duration.ZERO)
                 ? connected(present, connectedMin) - 1
                 : connected(rest, Duration.ZERO);
         return connected < majority ? Reason.UNHEALTHY : null;
     }
 
-    /// The remaining members must have the majority to add the new one.
+    /// Refuses to replace a voter unless a majority of the voters is connected, which is needed to
+    /// add the replacement.
     private @Nullable Reason refusalOfReplacement(long id) {
         List<MemberRecord> present = voters();
         boolean isVoter = present.stream().anyMatch(each -> each.id() == id);
@@ -113,7 +119,8 @@ final class MembershipRules {
         if (connectedMin == null) {
             return null;
         }
-        // The new voter has started, and must be connected to be caught up.
+        // Count the new voter towards the majority: it is promoted only once it has caught up, so it has started
+        // and is connected.
         List<MemberRecord> others =
                 voters().stream().filter(each -> each.id() != id).toList();
         int missing = majority(others.size() + 1) - 1;

@@ -6,10 +6,10 @@ import io.althing.store.command.MembershipChange;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Checks whether the address of a new member is in use by a running member, and logs a warning.
-/// With a mistyped port this member would otherwise try for ever to connect to a member of this or
-/// another cluster. Usually no member responds: a new member is started after it was added. May be
-/// used from any thread.
+/// Logs a warning if a running member already answers at the address of a member that is being
+/// added. This usually means a mistyped port, and the cluster would try forever to connect to the
+/// wrong process. Normally nothing answers, because a new member is started only after it was
+/// added. Thread-safe.
 public final class PeerAddressCheck {
     private static final System.Logger LOG = System.getLogger(PeerAddressCheck.class.getName());
 

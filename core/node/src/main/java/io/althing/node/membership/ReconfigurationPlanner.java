@@ -12,11 +12,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 
-/// Plans the next safe step from the configuration in force to the wanted membership. Pure.
+/// Plans the next safe step from the current Raft configuration towards the intended membership. It
+/// has no side effects.
 ///
-/// Every new member starts as a learner, and votes once it is reachable and caught up: a member
-/// that never starts cannot cost the majority. A voter is removed only if a majority of the
-/// remaining voters is healthy. A leader that is to be removed transfers its leadership first.
+/// - Every new member starts as a learner, and becomes a voter once it is reachable and caught up.
+///   So a member that never starts cannot cost the cluster its majority.
+/// - A voter is removed only if a majority of the remaining voters is healthy.
+/// - A leader that is to be removed first transfers its leadership.
 final class ReconfigurationPlanner {
     /// What the leader does next.
     sealed interface Step {
@@ -51,9 +53,11 @@ final class ReconfigurationPlanner {
         this.learners = new TreeSet<>(current.learners());
     }
 
+    /// Returns the next step for the leader.
+    ///
     /// @param self the leader
     /// @param progress the replication progress of the other members
-    /// @param caughtUpIndex a member that has this entry is close enough to vote
+    /// @param caughtUpIndex a learner that has the entry with this index counts as caught up
     static Step next(
             MemberId self,
             Configuration current,
@@ -115,14 +119,15 @@ final class ReconfigurationPlanner {
             MemberRecord member = membershipState.member(learner.value());
             PeerProgress peer = progress.get(learner);
             boolean isReady = peer != null && peer.isActive() && peer.matchIndex() >= caughtUpIndex;
-            // Only a started member has a known data directory; a voter needs one, so that a start
-            // with another directory is refused.
+            // A voter must have started, because only then is its data directory known, so that a start with
+            // another directory can be refused.
             boolean isVoterWanted =
                     member != null && member.votingStatus() == VotingStatus.VOTER && member.hasStarted();
             if (member == null || !isVoterWanted || !isReady) {
                 continue;
             }
-            // A replaced leader leads until its successor votes, unless another voter can lead.
+            // A leader that is being replaced first hands over to another voter. If there is none, it leads until
+            // its replacement can vote.
             if (member.replaces() == self.value() && nextLeader().isPresent()) {
                 isLeaving = true;
             } else {
@@ -149,7 +154,8 @@ final class ReconfigurationPlanner {
         return id.equals(self) || peer != null && peer.isActive();
     }
 
-    /// Returns whether another member has replaced this one, or does so in this step.
+    /// Returns whether the replacement of the given member has taken over its role, or does so in
+    /// this step.
     private boolean isReplaced(MemberId id) {
         return isReplaced(membershipState, id, voters, learners);
     }
@@ -164,7 +170,8 @@ final class ReconfigurationPlanner {
         return voters.contains(other) || !voters.contains(id) && learners.contains(other);
     }
 
-    /// The next leader if this one has to leave.
+    /// Chooses the voter to which this leader should hand over when it has to leave; empty if there
+    /// is none.
     private Optional<MemberId> nextLeader() {
         return TransferTarget.select(progress, id -> current.isVoter(id) && !isRemoved(membershipState, id));
     }

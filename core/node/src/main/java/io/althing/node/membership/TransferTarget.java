@@ -12,11 +12,12 @@ import java.util.function.Predicate;
 public final class TransferTarget {
     private TransferTarget() {}
 
-    /// Returns the active member with the most entries: it needs the fewest before it can take
-    /// over.
+    /// Returns the active and suitable member with the longest log, because it can take over
+    /// soonest. Returns empty if there is none.
     ///
     /// @param progress the replication progress of the other members
-    /// @param isSuitable whether a member is a voter that stays
+    /// @param isSuitable returns whether a member may lead: it must be a voter that is not being
+    ///     removed
     public static Optional<MemberId> select(
             SortedMap<MemberId, PeerProgress> progress, Predicate<MemberId> isSuitable) {
         return progress.entrySet().stream()

@@ -21,7 +21,8 @@ public final class ApplyEvent extends Event {
     @DataAmount
     public long bytes;
 
-    /// Begins the event. Create one only as [ElectionEvent] says.
+    /// Creates the event and starts its timing. Call this only if the Flight Recorder is already
+    /// initialized; see [ElectionEvent].
     public ApplyEvent() {
         begin();
     }

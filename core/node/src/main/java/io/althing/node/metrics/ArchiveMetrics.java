@@ -2,7 +2,7 @@ package io.althing.node.metrics;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/// Metrics of a member's backups. All zero without backups.
+/// The metrics of a member's backups. They stay zero if backups are not configured.
 public final class ArchiveMetrics {
     public final LongAdder failures = new LongAdder();
 

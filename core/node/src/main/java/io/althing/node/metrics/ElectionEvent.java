@@ -7,8 +7,11 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/// Create events only after [jdk.jfr.FlightRecorder#isInitialized()]: the first event of a process
-/// initialises the Flight Recorder, which takes a tenth of the CPU time of a starting member.
+/// The Flight Recorder event for a change of role or leader.
+///
+/// Create any event only if [jdk.jfr.FlightRecorder#isInitialized()] is true. Otherwise the first
+/// event of the process initializes the Flight Recorder, which takes a tenth of the CPU time of a
+/// member's start.
 @Name("althing.Election")
 @Label("Election")
 @Description("This member changed its role, or follows another leader")

@@ -15,7 +15,7 @@ public final class ElectionMetrics {
     /// The time from losing the leader until a leader is known again.
     public final Histogram leaderless = Histogram.doubling(0.01, 14);
 
-    /// Those of these times that ended with this member as the leader.
+    /// The time without a leader, counted only for the elections that this member won.
     public final Histogram leaderlessUntilWon = Histogram.doubling(0.01, 14);
 
     /// When this member last became the leader, on its monotonic clock.

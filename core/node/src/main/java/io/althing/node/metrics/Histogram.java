@@ -13,7 +13,10 @@ public final class Histogram {
     private final LongAdder[] counts;
     private final LongAdder sum = new LongAdder();
 
-    /// @param scale factor from the shown unit to the observed one
+    /// Creates a histogram with the given upper bounds.
+    ///
+    /// @param scale how many observed units make one reported unit, such as 1e9 for nanoseconds and
+    ///     seconds
     private Histogram(double[] bounds, double scale) {
         this.bounds = bounds;
         this.scale = scale;
@@ -24,37 +27,47 @@ public final class Histogram {
         Arrays.setAll(counts, i -> new LongAdder());
     }
 
-    /// @param boundsSeconds the upper bounds of all buckets but the last, ascending
+    /// Creates a histogram of durations.
+    ///
+    /// @param boundsSeconds the upper bounds of the buckets in ascending order. A last bucket
+    ///     without a bound is added
     public static Histogram of(double... boundsSeconds) {
         return new Histogram(boundsSeconds.clone(), NANOS);
     }
 
-    /// @param firstSeconds the first bound; each further one is twice the one before
+    /// Creates a histogram of durations in which each bucket's bound is twice the previous one.
+    ///
+    /// @param firstSeconds the upper bound of the first bucket
     public static Histogram doubling(double firstSeconds, int buckets) {
         double[] bounds = new double[buckets];
         Arrays.setAll(bounds, i -> firstSeconds * (1L << i));
         return new Histogram(bounds, NANOS);
     }
 
-    /// A histogram of plain numbers.
+    /// Creates a histogram of counts or sizes in which each bucket's bound is four times the
+    /// previous one.
     ///
-    /// @param first the first bound; each further one is four times the one before
+    /// @param first the upper bound of the first bucket
     public static Histogram counting(long first, int buckets) {
         double[] bounds = new double[buckets];
         Arrays.setAll(bounds, i -> first << 2 * i);
         return new Histogram(bounds, 1);
     }
 
-    /// @param value nanoseconds, or a plain number after [#counting]
+    /// Counts one observation.
+    ///
+    /// @param value a duration in nanoseconds, or a plain number for a histogram from [#counting]
     public void observe(long value) {
         int found = Arrays.binarySearch(scaledBounds, value);
         counts[found < 0 ? -found - 1 : found].increment();
         sum.add(value);
     }
 
-    /// @param bounds upper bounds, the last one infinite
-    /// @param cumulative how many observations were at or below each bound; the last is their
-    ///     number
+    /// The counts of a histogram at one moment.
+    ///
+    /// @param bounds the upper bounds of the buckets; the last one is infinite
+    /// @param cumulative how many observations were at or below each bound; the last element is the
+    ///     total
     public record Values(double[] bounds, long[] cumulative, double sum) {
         public long count() {
             return cumulative[cumulative.length - 1];
@@ -75,7 +88,8 @@ public final class Histogram {
             return Double.NaN;
         }
 
-        /// Adds values with the same bounds, or with the factor -1 takes earlier ones away.
+        /// Returns the sum of these counts and `other`, which must have the same bounds. With the
+        /// factor -1, returns the difference, such as the observations since an earlier reading.
         public Values plus(Values other, int factor) {
             long[] both = new long[cumulative.length];
             Arrays.setAll(both, i -> cumulative[i] + factor * other.cumulative[i]);

@@ -3,13 +3,14 @@ package io.althing.node.metrics;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Keeps repeated messages from filling the log: of each kind the first three are logged, then one
-/// per minute with the number of those left out.
+/// Keeps repeated messages from filling the log. The first three messages of each kind are logged,
+/// and after that one per minute. Not thread-safe.
 public final class LogThrottle {
     private static final int LOGGED_AT_FIRST = 3;
     private static final long INTERVAL_NANOS = 60_000_000_000L;
 
-    /// Limits the memory, as kinds can contain text from outside.
+    /// The maximum number of remembered kinds. It bounds the memory, because the name of a kind can
+    /// contain text from clients.
     private static final int KINDS_MAX = 256;
 
     private static final class Kind {
@@ -20,8 +21,8 @@ public final class LogThrottle {
 
     private final Map<String, Kind> kinds = new LinkedHashMap<>();
 
-    /// Returns -1 if the message is not to be logged, else how many of its kind were left out
-    /// before it.
+    /// Decides whether to log a message. Returns -1 to suppress it. Otherwise returns how many
+    /// messages of its kind were suppressed since the last logged one.
     public int admit(String kindName, long nowNanos) {
         if (kinds.size() >= KINDS_MAX) {
             kinds.clear();
@@ -38,7 +39,7 @@ public final class LogThrottle {
         return suppressed;
     }
 
-    /// The next message of each kind counts as the first one.
+    /// Forgets all kinds, so that the next messages are logged again as if they were the first.
     public void reset() {
         kinds.clear();
     }

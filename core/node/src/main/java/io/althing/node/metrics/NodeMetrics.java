@@ -25,12 +25,12 @@ public final class NodeMetrics {
     /// The size of the journal's files, measured at the start and after each flush of the store.
     public final AtomicLong journalFileBytes = new AtomicLong();
 
-    /// Entries that became durable with one sync.
+    /// The number of entries that each sync of the journal made durable.
     public final Histogram syncEntries = Histogram.counting(1, 8);
 
     public final Histogram syncBytes = Histogram.counting(256, 10);
 
-    /// From handing a batch of changes to the engine until readers see it.
+    /// The time from handing a batch of changes to the engine until readers can see it.
     public final Histogram publish = Histogram.doubling(0.001, 14);
 
     /// The latency of this member's batches of writes, by phase.
@@ -45,19 +45,19 @@ public final class NodeMetrics {
     public final LongAdder slowApplies = new LongAdder();
     public final ApplyHealth applyHealth = new ApplyHealth();
 
-    /// Reads from the applied state, without the wait for the read index.
+    /// The time to execute a read on the store, not counting the wait for the read index.
     public final Histogram range = Histogram.doubling(0.0001, 20);
 
-    /// Hashing the store at its newest revision.
+    /// The time to hash the store at its newest revision.
     public final Histogram hash = Histogram.doubling(0.01, 15);
 
-    /// Hashing the store at a revision that the client selects.
+    /// The time to hash the store at a revision that the client selects.
     public final Histogram hashAtRevision = Histogram.doubling(0.01, 15);
 
     public final Histogram defragment = Histogram.doubling(0.1, 13);
     public final AtomicInteger defragmenting = new AtomicInteger();
 
-    /// From the request for a snapshot until its last byte is sent.
+    /// The time from a client's request for a snapshot until its last byte is sent.
     public final Histogram snapshot = Histogram.doubling(0.01, 17);
 
     public final LongAdder puts = new LongAdder();
@@ -86,7 +86,8 @@ public final class NodeMetrics {
     public final LongAdder leasesRenewed = new LongAdder();
     public final LongAdder leasesExpired = new LongAdder();
 
-    /// Commands that were refused for their budget, by the limit.
+    /// The number of commands that were refused for exceeding their work budget, by the limit that
+    /// they exceeded.
     public final Map<Failure, LongAdder> budgetRefusals = Stream.of(Failure.values())
             .filter(failure -> !failure.budgetText().isEmpty())
             .collect(Collectors.toMap(failure -> failure, _ -> new LongAdder(), (first, _) -> first, TreeMap::new));
@@ -120,7 +121,9 @@ public final class NodeMetrics {
     private volatile Map<MemberId, Long> lags = Map.of();
     private final long slowApplyNanos;
 
-    /// @param slowApplyNanos an entry that takes longer to apply counts as slow
+    /// Creates the metrics, all at zero.
+    ///
+    /// @param slowApplyNanos an entry that takes longer than this to apply counts as slow
     public NodeMetrics(long slowApplyNanos) {
         this.slowApplyNanos = slowApplyNanos;
         for (WorkClass each : WorkClass.values()) {
@@ -161,7 +164,7 @@ public final class NodeMetrics {
         return lags;
     }
 
-    /// The duration of the batches of one thread.
+    /// Returns the histogram of how long the named thread takes for each batch of tasks.
     public Histogram batchDurations(String thread) {
         return batchDurations.computeIfAbsent(thread, any -> Histogram.doubling(0.00001, 20));
     }
@@ -170,7 +173,7 @@ public final class NodeMetrics {
         return new TreeMap<>(batchDurations);
     }
 
-    /// Adds a queue; its length is read only when metrics are requested.
+    /// Registers a queue, whose length is read only when the metrics are requested.
     public void queue(String name, LongSupplier length) {
         queues.put(name, length);
     }
@@ -179,7 +182,7 @@ public final class NodeMetrics {
         return new TreeMap<>(queues);
     }
 
-    /// Memory that is lent out up to a limit.
+    /// A pool of memory with a limit, and how much of it is in use.
     public record Budget(LongSupplier heldBytes, long bytesMax) {}
 
     public void budget(String name, LongSupplier heldBytes, long bytesMax) {

@@ -2,7 +2,8 @@ package io.althing.node.metrics;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/// Snapshots between this member and one peer in one direction. There is at most one at a time.
+/// The metrics of the snapshots that go in one direction between this member and one peer. At most
+/// one such transfer runs at a time.
 public final class PeerTransferMetrics {
     public final LongAdder completed = new LongAdder();
     public final LongAdder failed = new LongAdder();

@@ -23,12 +23,13 @@ public final class SnapshotTransferMetrics {
     private final Map<MemberId, PeerTransferMetrics> sent = new ConcurrentHashMap<>();
     private final Map<MemberId, PeerTransferMetrics> received = new ConcurrentHashMap<>();
 
-    /// Snapshots to each peer. They fail if the peer refuses them, too.
+    /// Returns the metrics of the snapshots sent to each peer. A snapshot that the peer refuses
+    /// counts as failed.
     public SortedMap<MemberId, PeerTransferMetrics> sent() {
         return new TreeMap<>(sent);
     }
 
-    /// Snapshots from each peer.
+    /// Returns the metrics of the snapshots received from each peer.
     public SortedMap<MemberId, PeerTransferMetrics> received() {
         return new TreeMap<>(received);
     }

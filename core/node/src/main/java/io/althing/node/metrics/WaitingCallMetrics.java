@@ -7,13 +7,14 @@ public final class WaitingCallMetrics {
     /// Calls that wait now.
     public final LongAdder waiting = new LongAdder();
 
-    /// Answered: the condition came true, or the call's timeout passed.
+    /// The number of calls that were answered, because their condition came true or their timeout
+    /// passed.
     public final LongAdder answered = new LongAdder();
 
-    /// Cancelled by the client.
+    /// The number of calls that the client cancelled.
     public final LongAdder abandoned = new LongAdder();
 
-    /// Ended with an error, such as a lost session or a member that stopped.
+    /// The number of calls that ended with an error, such as a lost session or a stopping member.
     public final LongAdder failed = new LongAdder();
 
     /// The waiting time of answered calls.

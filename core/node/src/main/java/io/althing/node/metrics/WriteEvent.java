@@ -41,7 +41,8 @@ public final class WriteEvent extends Event {
     @Timespan(Timespan.NANOSECONDS)
     public long apply;
 
-    /// Begins the event. Create one only as [ElectionEvent] says.
+    /// Creates the event and starts its timing. Call this only if the Flight Recorder is already
+    /// initialized; see [ElectionEvent].
     public WriteEvent() {
         begin();
     }

@@ -12,41 +12,44 @@ public final class WriteLatencyMetrics {
     private static final long SLOW_NANOS = 20_000_000L;
     private static final int SLOW_KEPT = 512;
 
-    /// Until the batch is sent to a leader.
+    /// The time from the arrival of a batch's first command until the batch is sent to the leader.
     public final Histogram queued = Histogram.doubling(0.0001, 16);
 
-    /// From then until it is on this member's own disk.
+    /// The time from sending a batch to the leader until it is on this member's own disk.
     public final Histogram journalled = Histogram.doubling(0.0001, 16);
 
-    /// From sending until this member knows that it is committed.
+    /// The time from sending a batch to the leader until this member knows that it is committed.
     public final Histogram committed = Histogram.doubling(0.0001, 16);
 
-    /// From then until it is applied and the clients are answered.
+    /// The time from the commit of a batch until it is applied and its clients are answered.
     public final Histogram applied = Histogram.doubling(0.0001, 16);
 
-    /// The times of one batch, on the member's monotonic clock.
+    /// The times at which one batch reached each phase, on the member's monotonic clock.
     ///
-    /// @param arrivedNanos arrival of its first command that was not deferred
+    /// @param arrivedNanos when its first command that was not deferred arrived
     /// @param addressedNanos when it was sent to the leader
-    /// @param journalledNanos 0 if unknown, for example if a majority of other members was faster
+    /// @param journalledNanos when it became durable on this member; 0 if unknown, for example
+    ///     because a majority of other members was faster
     public record Timestamps(
             long arrivedNanos, long addressedNanos, long journalledNanos, long committedNanos, long answeredNanos) {
-        /// From the arrival of its first command to the last response.
+        /// Returns the time from the arrival of the batch's first command to its last response.
         public long tookNanos() {
             return answeredNanos - arrivedNanos;
         }
     }
 
-    /// Receives the times of one command's batch, on the apply thread; must not block.
+    /// A callback that receives the times of the batch that contained a command. It is called on
+    /// the apply thread, and must not block.
     public interface Listener {
         void completed(Timestamps batch);
     }
 
-    /// Guarded by this object. Few batches are slow.
+    /// The most recent slow batches. Few batches are slow, so the lock is rarely taken.
     @GuardedBy("this")
     private final ArrayDeque<Timestamps> slow = new ArrayDeque<>();
 
-    /// Called on the thread that submits a command; returns null if no one observes this command.
+    /// Supplies the listener for a command, or null if there is none. It is called on the thread
+    /// that submits the command.
     private volatile Supplier<@Nullable Listener> listenerSource = () -> null;
 
     public void listenerSource(Supplier<@Nullable Listener> supplier) {

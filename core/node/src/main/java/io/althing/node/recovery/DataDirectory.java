@@ -19,16 +19,16 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/// A member's data directory.
+/// A member's data directory, which is locked while this object is in use. It contains:
 ///
 /// - `lock`: held while a member uses the directory
 /// - `identity`: the ids of cluster, member and directory, and how the member joined the cluster
-/// - `journal/`: the log, unless it is in another expected
+/// - `journal/`: the Raft log, unless it is configured to be elsewhere
 /// - `store/`: the engine's files
 /// - `skipped-commands`, `applying`: see [SkippedCommands] and [ReplayTrail]
-/// - `damaged`: exists if the data must not be used any more, and says why; see [Quarantine]
+/// - `damaged`: exists if the data must no longer be used, and says why; see [Quarantine]
 ///
-/// @param isNew whether the directory was initialized by this start
+/// @param isNew whether this start has initialized the directory
 public record DataDirectory(
         Path root, Path journal, JournalIdentity identity, BootstrapInfo bootstrap, boolean isNew, AutoCloseable lock) {
     /// The format of the directory and of everything in it, in the line `version=` of the identity.
@@ -46,8 +46,9 @@ public record DataDirectory(
 
     /// Locks the directory for this member, and creates it if necessary.
     ///
-    /// The identity records where the journal is if it is not within the directory. A member that
-    /// started without its journal would lose its vote and acknowledged entries.
+    /// If the journal is outside the directory, the identity file records its path, and a start
+    /// with another path is refused. A member that started without its journal would lose its vote
+    /// and acknowledged entries.
     public static DataDirectory open(Disk disk, MemberOptions options, RandomGenerator random)
             throws MemberStartException {
         Path root = options.directory();
@@ -135,7 +136,8 @@ public record DataDirectory(
         }
     }
 
-    /// The path of the journal if it is not within the directory, else empty.
+    /// Returns the absolute path of the journal, or an empty string if the journal is at its
+    /// default place in the data directory.
     private static String elsewhere(Path root, Path journal) {
         return journal.equals(root.resolve("journal"))
                 ? ""
@@ -153,8 +155,8 @@ public record DataDirectory(
         }
     }
 
-    /// The same member with a new directory id. Other members that know the old id count on data
-    /// that is lost, so they refuse this member.
+    /// Gives this directory a new random id. Use it if data may have been lost: other members that
+    /// know the old id rely on that data, and will now refuse this member.
     public DataDirectory withNewDirectoryId(Disk disk, RandomGenerator random) throws MemberStartException {
         JournalIdentity fresh = new JournalIdentity(
                 identity.clusterId(), identity.memberId(), new UUID(random.nextLong(), random.nextLong()));
@@ -248,7 +250,8 @@ public record DataDirectory(
         return new BootstrapInfo(value(text, "founder").equals("true"), initialMembers, replacedMember);
     }
 
-    /// Another format is no damage: the directory must neither be repaired nor changed.
+    /// Refuses a directory in another format. This is not reported as damage, so that the directory
+    /// is neither repaired nor changed.
     private static void checkFormat(Path file, int format) throws MemberStartException {
         if (format != FORMAT) {
             throw new MemberStartException("data directory " + file.getParent() + " was written by "

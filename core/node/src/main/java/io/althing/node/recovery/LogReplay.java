@@ -11,8 +11,8 @@ import io.althing.store.module.StateMachineModule;
 import io.althing.store.module.StateMachineModules;
 import java.util.List;
 
-/// Applies archived entries to a store without a running member: the same entries make the same
-/// state and state hash as on members. One thread.
+/// Applies log entries to a store outside a running member, for a restore or a recovery. The same
+/// entries produce the same state and state hash as on the members. Not thread-safe.
 public final class LogReplay implements AutoCloseable {
     private static final int PUBLISH_BYTES_MAX = 4 << 20;
 
@@ -21,17 +21,19 @@ public final class LogReplay implements AutoCloseable {
     private Store store;
     private long unpublishedBytes;
 
-    /// @param engine closed with this
-    /// @param modules those of the members that wrote the entries
+    /// Opens the store in the engine.
+    ///
+    /// @param engine is closed when this object is closed
+    /// @param modules the state machine modules that the members had when they wrote the entries
     public LogReplay(Engine engine, StateMachineModules modules) {
         this.engine = engine;
         this.modules = modules;
         this.store = Store.open(engine, modules);
     }
 
-    /// Applies the entry that follows on what is applied.
+    /// Applies the next entry of the log.
     ///
-    /// @throws IllegalArgumentException if no member wrote it
+    /// @throws IllegalArgumentException if the entry cannot be decoded
     public void apply(LogEntry logEntry) {
         switch (logEntry.kind()) {
             case NOOP -> store.apply(logEntry.term(), logEntry.index(), List.of());
@@ -51,7 +53,8 @@ public final class LogReplay implements AutoCloseable {
         return store.apply(logEntry.term(), logEntry.index(), batch.time(), commands, new AsMembers(batch));
     }
 
-    /// Skips what the members have skipped, and goes on after the failures that they have reported.
+    /// Makes the replay behave as the members did: it skips the lease handlers that they skipped,
+    /// and continues after a command that throws an exception.
     private static final class AsMembers implements ApplySupervisor {
         private final CommandBatch batch;
         private int position;
@@ -76,10 +79,10 @@ public final class LogReplay implements AutoCloseable {
         public void failed(String step, RuntimeException failure) {}
     }
 
-    /// Applies the commands of the next entry up to the one that reaches `revision`; if one command
-    /// passes it, only those before that command.
+    /// Applies the next entry, but stops after the command that creates `revision`. If one command
+    /// goes past that revision, stops before that command.
     ///
-    /// @return whether the revision was reached within the entry
+    /// @return whether the revision was reached within this entry
     public boolean applyUpTo(LogEntry logEntry, long revision) {
         publish();
         switch (logEntry.kind()) {
@@ -95,7 +98,8 @@ public final class LogReplay implements AutoCloseable {
                 }
                 if (reached < commandResults.size()) {
                     int wanted = commandResults.get(reached).revision() == revision ? reached + 1 : reached;
-                    // Nothing of it is published yet, so a newly opened store does not have it.
+                    // Undo the entry by reopening the store, which works because nothing of the entry is published
+                    // yet.
                     store = Store.open(engine, modules);
                     apply(logEntry, batch, commands.subList(0, wanted));
                     publish();

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
-/// Handles a data directory with damaged files. Its member may have lost votes and entries that
-/// other members count on, so it must not continue: the other members add a new member that
-/// replaces it, and that one starts empty. The damaged files are kept in a separate directory.
+/// Sets aside the damaged files of a data directory. The member may have lost votes and entries
+/// that other members rely on, so it must not continue. Instead, the cluster adds a new member in
+/// its place, which starts empty. The damaged files are kept in a `quarantine-N` subdirectory.
 public final class Quarantine {
     private static final String MARKER = "damaged";
     private static final int MARKER_BYTES_MAX = 1 << 12;
@@ -51,13 +51,14 @@ public final class Quarantine {
         }
     }
 
-    /// Moves journal and store to a quarantine directory, and turns the directory into that of a
-    /// new member. After a crash at any point it can simply be repeated: until the new identity is
-    /// written, the old one stays, marked as damaged.
+    /// Moves the journal and the store to a quarantine directory, and gives the data directory the
+    /// identity of a new member. After a crash at any point, this can simply be repeated: the old
+    /// identity stays, marked as damaged, until the new one is written.
     ///
-    /// @param successor the new member, as the other members know it
-    /// @return where the old files are kept
-    /// @throws MemberStartException if another process uses the directory
+    /// @param successor the options of the new member, with the id under which the cluster has
+    ///     added it
+    /// @return the directory with the old files
+    /// @throws MemberStartException if another process uses the data directory
     public static Path resetForNewMember(Disk disk, MemberOptions successor, RandomGenerator random)
             throws MemberStartException, IOException {
         Path root = successor.directory();
@@ -83,15 +84,16 @@ public final class Quarantine {
         }
     }
 
-    /// Replaces journal and store. The old ones are moved to a quarantine directory. If this is
-    /// interrupted, the marker file says where all files are.
+    /// Replaces the journal, the store and the identity, and moves the old ones to a quarantine
+    /// directory. If this is interrupted, the file `damaged` says where all files are.
     ///
-    /// @param journal the path of the old journal, and of the new one afterwards
-    /// @param replacement a directory within this one that contains an identity and a store
+    /// @param journal the path of the old journal, to which the new one is moved
+    /// @param replacement a directory inside the data directory that contains the new identity and
+    ///     store
     /// @param newJournal the new journal, on the same disk as the old one
-    /// @return where the old files are kept
-    /// @throws IOException also if the journal cannot be moved, for example from a mount point;
-    ///     then nothing is changed
+    /// @return the directory with the old files
+    /// @throws IOException if a file operation fails. If the old journal cannot be moved, for
+    ///     example because it is a mount point, the old files stay in use
     public static Path replaceFiles(Disk disk, Path root, Path journal, Path replacement, Path newJournal)
             throws MemberStartException, IOException {
         AutoCloseable lock = DataDirectory.lock(disk, root);
@@ -134,7 +136,8 @@ public final class Quarantine {
         }
     }
 
-    /// A journal outside the data directory, probably on another disk, stays on that disk.
+    /// Returns where to move the old journal. A journal outside the data directory is probably on
+    /// another disk, and so is renamed in place.
     private static Path journalQuarantine(Path root, Path journal, Path quarantine) {
         return journal.startsWith(root)
                 ? quarantine.resolve("journal")

@@ -12,9 +12,9 @@ import io.althing.store.module.StateMachineModules;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/// Recovers the data of one member after the majority of its cluster was lost for good. Applies
-/// every entry of its journal, committed or not: all acknowledged entries that reached this disk
-/// are among them, and no other member can contradict them.
+/// Recovers the data of one member after the majority of its cluster is permanently lost. It
+/// applies every entry in the journal, even those not known to be committed. These include all
+/// acknowledged entries that reached this disk, and no other member is left to contradict them.
 public final class QuorumLossRecovery implements AutoCloseable {
     private static final int READ_BYTES_MAX = 8 << 20;
 
@@ -28,6 +28,8 @@ public final class QuorumLossRecovery implements AutoCloseable {
         this.logReplay = logReplay;
     }
 
+    /// Opens a member's data directory, and applies its whole journal to its store.
+    ///
     /// @throws MemberStartException if the directory is in use, belongs to another member, or is
     ///     damaged
     public static QuorumLossRecovery open(

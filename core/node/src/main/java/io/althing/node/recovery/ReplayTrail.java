@@ -8,18 +8,23 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the step that a member is applying in the file `applying`, so that the next start can name it
-/// if the process ends without a word, as it does when it is out of memory.
+/// Records in the file `applying` which step the member is currently applying. If the process dies
+/// without logging anything, for example from lack of memory, the next start can tell the operator
+/// which command it was.
 ///
-/// Only entries that were in the journal at the start are recorded. A command that ends the process
-/// each time is among them, and later writes never wait for this file.
+/// Only entries that were already in the journal at the start are recorded. A command that kills
+/// the process every time is among them after the first restart, and new writes never pay for this
+/// file.
 public final class ReplayTrail {
     private static final int BYTES = 2 * Long.BYTES + 3 * Integer.BYTES;
 
     private final ByteBuffer file;
     private final long lastIndex;
 
-    /// @param lastIndex of the journal
+    /// Opens or creates the file.
+    ///
+    /// @param lastIndex the index of the journal's last entry at the start; later entries are not
+    ///     recorded
     public ReplayTrail(Disk disk, Path directory, long lastIndex) throws MemberStartException {
         Path path = directory.resolve("applying");
         try {

@@ -4,10 +4,11 @@ import io.althing.store.command.Command;
 import io.althing.store.command.CommandCodec;
 import java.nio.ByteBuffer;
 
-/// The marks before an encoded command of which an operator has skipped all or a part.
+/// Reads and writes the marks which say that an operator has skipped a command, or one module's
+/// handling of a lease in it. The marks precede the encoded command.
 ///
-/// Layout of each: a zero, which no command begins with; the number of a state machine (1 byte) and a
-/// lease (8 bytes), both 0 for the whole command.
+/// Each mark is a zero byte, with which no command begins, then a module number (1 byte) and a
+/// lease id (8 bytes). Both are 0 if the whole command is skipped.
 public final class SkipMarks {
     private static final int MARK_BYTES = 2 + Long.BYTES;
 
@@ -26,7 +27,7 @@ public final class SkipMarks {
         return has(command, 0, 0);
     }
 
-    /// Returns whether a state machine is not to handle the end of a lease in this command.
+    /// Returns whether the command has a mark that tells this module to skip the end of this lease.
     public static boolean has(ByteBuffer command, int module, long lease) {
         for (int at = 0; isMark(command, at); at += MARK_BYTES) {
             if (Byte.toUnsignedInt(command.get(at + 1)) == module && command.getLong(at + 2) == lease) {
@@ -36,8 +37,8 @@ public final class SkipMarks {
         return false;
     }
 
-    /// Decodes a command with or without marks. In place of a skipped one it returns one that changes
-    /// nothing.
+    /// Decodes a command that may have marks. If the whole command is skipped, returns a command
+    /// that changes nothing.
     public static Command decode(ByteBuffer command) {
         if (isCommandSkipped(command)) {
             return new Command.CheckState();

@@ -16,12 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// The commands that an operator has given up because they stop every member. The file
-/// `skipped-commands` of the data directory keeps them, one on each line.
+/// The commands that an operator has told this member to skip, because applying them stops every
+/// member. They are kept in the file `skipped-commands` of the data directory, one per line.
 ///
-/// The cluster cannot agree on this through its log, which it cannot apply. So the journal stays as it
-/// is, and each entry that is read from it gets [SkipMarks]. Backups and members that are behind
-/// receive the entry with its marks, and skip the same.
+/// The cluster cannot agree on skipping through its log, because it cannot apply the log. So the
+/// journal stays unchanged, and [SkipMarks] are added to an entry whenever it is read. Backups and
+/// lagging members receive the entry with its marks, and so skip the same command.
 public final class SkippedCommands {
     private static final System.Logger LOG = System.getLogger(SkippedCommands.class.getName());
 
@@ -31,9 +31,11 @@ public final class SkippedCommands {
         this.steps = List.copyOf(steps);
     }
 
-    /// Adds the steps of the options to the file, and lets the journal mark its entries.
+    /// Loads the file, adds the steps from the options to it, and makes the journal mark the
+    /// entries that it returns.
     ///
-    /// @param appliedIndex of the store, which keeps what it has applied
+    /// @param appliedIndex the store's applied index. A new step at or before it is ignored,
+    ///     because it is too late to skip it
     public static SkippedCommands open(Disk disk, MemberOptions options, Journal journal, long appliedIndex)
             throws MemberStartException {
         Path file = options.directory().resolve("skipped-commands");
@@ -73,7 +75,8 @@ public final class SkippedCommands {
         return skipped;
     }
 
-    /// Whether the journal has the entry of this step, and the step names nothing in it.
+    /// Returns whether the journal has an entry at the step's index, and the step does not match
+    /// that entry.
     private static boolean isContradicted(ApplyStep step, Journal journal) throws JournalException {
         if (step.index() <= journal.start().position().index() || step.index() > journal.lastIndex()) {
             return false;
@@ -87,7 +90,7 @@ public final class SkippedCommands {
                 && step.position() < batch.commands().size();
     }
 
-    /// Returns the entry with a mark for each skipped step in it. Any thread.
+    /// Returns the entry with a mark for each of its steps that is to be skipped. Thread-safe.
     public LogEntry mark(LogEntry logEntry) {
         LogEntry marked = logEntry;
         for (ApplyStep step : steps) {

@@ -23,18 +23,19 @@ public final class SnapshotRestore {
 
     /// The data to start with. It must be the same for every member of the cluster.
     public interface Content {
-        /// Fills an empty engine.
+        /// Writes the data into an empty engine.
         ///
-        /// @param configuration stored with the data
-        /// @param initialMembers stored with the data
+        /// @param configuration the encoded Raft configuration of the new cluster, to be stored
+        ///     with the data
+        /// @param initialMembers the members of the new cluster, to be stored with the data
         /// @return the log position of the data
         Store.Applied fill(Engine engine, byte[] configuration, List<MemberRecord> initialMembers) throws IOException;
     }
 
-    /// Fills an empty directory; durable when this returns. After a failure the directory is
-    /// useless.
+    /// Fills an empty data directory, which is durable when this returns. After a failure, the
+    /// directory's content is unusable.
     ///
-    /// @param options with the directory to fill
+    /// @param options the options of the new member, including its data directory
     public static Store.Applied restore(
             MemberOptions options, Disk disk, EngineDirectory engines, RandomGenerator random, Content content)
             throws MemberStartException, IOException {

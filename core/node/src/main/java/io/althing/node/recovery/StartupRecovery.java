@@ -30,8 +30,9 @@ import java.util.List;
 public final class StartupRecovery {
     private static final int READ_BYTES_MAX = 8 << 20;
 
-    /// The journal can be ahead of the store by more than the heap holds. Older entries are read again when
-    /// they are applied.
+    /// The limit for the unapplied entries that are loaded into memory at a start, because all of
+    /// them might not fit into the heap. The older ones are read from the journal again when they
+    /// are applied.
     private static final long WINDOW_BYTES_MAX = 16 << 20;
 
     private StartupRecovery() {}
@@ -41,7 +42,7 @@ public final class StartupRecovery {
         try {
             Engine engine = environment.engines().open();
             try {
-                // The level comes first, as the data of a later level would look damaged.
+                // Check the feature level first, because data of a higher level would look damaged.
                 String refusal = FeatureGate.refusal(StoreLoader.featureLevel(engine), options);
                 if (refusal != null) {
                     engine.close();
@@ -95,8 +96,9 @@ public final class StartupRecovery {
         }
     }
 
-    /// Whether the directory contains an identity only. That happens after a crash during the very
-    /// first start, but also if the other files were deleted.
+    /// Returns whether a directory from an earlier start has no journal, and its store has applied
+    /// nothing. That happens after a crash during the very first start, but also if the files were
+    /// deleted.
     public static boolean isJournalMissing(Disk disk, DataDirectory directory, Store store)
             throws MemberStartException {
         try {
@@ -118,8 +120,9 @@ public final class StartupRecovery {
                 || disk.list(directory.journal()).isEmpty();
     }
 
-    /// After a crash between the installation of a snapshot and the restart of the journal, the
-    /// store is ahead of the journal.
+    /// Makes the journal consistent with the store. A crash during the installation of a snapshot
+    /// can leave the store ahead of the journal, and the journal is then reset to the store's
+    /// position.
     private static void reconcile(Journal journal, Store store, DataDirectory directory) throws MemberStartException {
         Store.Applied applied = store.applied();
         if (applied.index() < journal.start().position().index()) {
@@ -130,8 +133,8 @@ public final class StartupRecovery {
                             + ": the store was damaged or replaced; move the data directory away and add this"
                             + " member as a new one");
         }
-        // The same applies if the log is longer but has another term there: that suffix was never
-        // committed.
+        // Also reset a longer journal that has another term at the store's index, because its entries from there on
+        // were never committed.
         if (applied.index() > journal.lastIndex()
                 || TermRun.termAt(journal.start(), journal.terms(), applied.index()) != applied.term()) {
             journal.reset(new SnapshotMetadata(
@@ -151,7 +154,8 @@ public final class StartupRecovery {
                             + journal.lastIndex() + "; move the data directory away and add this member as a new one");
                 }
                 for (LogEntry entry : read) {
-                    // The last command stays, for its time.
+                    // Drop old entries only before adding a command, so that the last command stays in memory. A
+                    // new leader needs its time.
                     while (entry.kind() == EntryKind.COMMAND && windowBytes > WINDOW_BYTES_MAX) {
                         windowBytes -= window.removeFirst().sizeBytes();
                     }
@@ -173,8 +177,8 @@ public final class StartupRecovery {
                 List.copyOf(window));
     }
 
-    /// Returns the time of the last entry that has one. The journal is preferred to the store, because
-    /// only an entry says whether it announces a step.
+    /// Returns the cluster time of the last entry that has one. The journal is searched before the
+    /// store is asked, because only the entry itself says whether it announces a step of the clock.
     public static LoggedTime lastTime(Journal journal, Store store) {
         Store.Applied applied = store.applied();
         for (long index = journal.lastIndex();

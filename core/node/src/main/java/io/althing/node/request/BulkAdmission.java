@@ -5,21 +5,24 @@ import io.althing.store.data.Limit;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 
-/// Holds back the bulk batches of all members at the leader, so that the log has little bulk that is
-/// not applied yet. Every other command has to wait for that much, in connections, journals and apply
-/// queues. Users take turns by cost, through however many members they send.
+/// Throttles *bulk writes*, such as messages and large values, at the leader. Every other command
+/// must wait behind the bulk writes that are already in connections, journals and apply queues. So
+/// the leader keeps only a small amount of them in the log unapplied, and holds the other batches
+/// back.
 ///
-/// All methods but [#isHolding] are for the core thread.
+/// Users get equal shares by cost, however many members they send through. All methods except
+/// [#isHolding] are used on the core thread only.
 public final class BulkAdmission {
-    /// The last batch may exceed it.
+    /// The limit for the bulk writes in progress. The batch that reaches the limit may exceed it.
     @Limit(
             of = "messages and large values in the log that are not applied yet, each counted with 2 KiB more",
             unit = Limit.Unit.BYTES,
             beyond = "further ones wait for their turn; from half of it while several users write")
     private static final long IN_FLIGHT_COST_MAX = 384 << 10;
 
-    /// Members limit their open batches. So this is reached only if the log stalls, and they give
-    /// batches up and send others. Beyond it batches are proposed, and consensus refuses what is too much.
+    /// The limit for held batches. Members limit their open batches, so it is reached only if the
+    /// log stalls and they keep replacing timed-out batches with new ones. Above it, batches are
+    /// proposed anyway, and Raft refuses what it cannot take.
     private static final long HELD_COST_MAX = 64 << 20;
 
     private record Held(long cost, Runnable propose) {}
@@ -34,15 +37,17 @@ public final class BulkAdmission {
     /// Written on the core thread, read on any.
     private volatile long heldCost;
 
-    /// @param lastIndex of this member's log
+    /// Creates the admission with no batches.
+    ///
+    /// @param lastIndex returns the index of the last entry in this member's log
     public BulkAdmission(LongSupplier lastIndex, NodeMetrics nodeMetrics) {
         this.lastIndex = lastIndex;
         nodeMetrics.budget("bulk", () -> heldCost, HELD_COST_MAX);
     }
 
-    /// Adds a batch, which [#admit] proposes when it is its turn.
+    /// Queues a batch, which [#admit] proposes when its turn comes.
     ///
-    /// @param user the same number for all batches of a user
+    /// @param user a number that is the same for all batches of one user
     public void add(int user, byte[] payload, Runnable propose) {
         long cost = WriteRequest.costOf(CommandBatch.count(payload), payload.length);
         held.add(user, cost, new Held(cost, propose));
@@ -50,8 +55,9 @@ public final class BulkAdmission {
         heldCost = before + cost;
     }
 
-    /// Several users get half as much. Floods then wait here, where users take turns, and not for the
-    /// processors of members and clients, where the one with more connections gets more.
+    /// Returns the limit for the bulk writes in progress, which is halved while several users
+    /// write. A flood then queues up here, where users get equal shares. Otherwise it would compete
+    /// for processors, where the user with more connections wins.
     static long inFlightCostMax(boolean isShared) {
         return isShared ? IN_FLIGHT_COST_MAX / 2 : IN_FLIGHT_COST_MAX;
     }
@@ -73,15 +79,15 @@ public final class BulkAdmission {
         }
     }
 
-    /// Everything up to `index` is applied here.
+    /// Releases the cost of the admitted batches up to `index`, which this member has now applied.
     public void applied(long index) {
         while (!inFlight.isEmpty() && inFlight.element().index <= index) {
             inFlightCost -= inFlight.remove().cost;
         }
     }
 
-    /// The leadership of this member has ended. The senders of held batches learn that they are lost
-    /// when they apply an entry of a later term.
+    /// Drops all batches, because this member's role has changed. The senders of held batches
+    /// notice the loss when they apply an entry of a later term, and then send them again.
     public void clear() {
         held.clear();
         heldCost = 0;
@@ -89,7 +95,7 @@ public final class BulkAdmission {
         inFlightCost = 0;
     }
 
-    /// Whether batches wait for entries to be applied.
+    /// Returns whether any batch is being held back. Thread-safe.
     public boolean isHolding() {
         return heldCost > 0;
     }

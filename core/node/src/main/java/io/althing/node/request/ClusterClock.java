@@ -16,38 +16,44 @@ import java.time.InstantSource;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The time that state machines see: the leader writes it into each log entry. Any thread.
+/// The clock of the *cluster time*, which is the time that state machines see. The leader writes it
+/// into each log entry with commands. Thread-safe.
 ///
-/// It runs with the monotonic clock, and followers take it over from the leader. Wall clocks only
-/// correct it, and only if those of a majority of the voters agree on the direction:
+/// The cluster time advances with the monotonic clock, and followers copy it from the leader. Wall
+/// clocks only correct it, and only if a majority of the voters' clocks agree on the direction:
 ///
-/// - A difference within the tolerance is corrected gradually.
-/// - A jump ahead is held back for as long as it is large, at most [#HOLD_MILLIS_MAX], or until an
-///   operator accepts it. If the clocks return meanwhile, nothing has happened.
-/// - After a jump back the time stays ahead, as it never goes back, and runs slower by a hundredth.
+/// - A difference within the tolerance of one second is corrected gradually.
+/// - If the clocks jump ahead, the cluster time *holds*: it ignores the jump for as long as the
+///   jump is large, but at most for [#HOLD_MILLIS_MAX], or until an operator accepts it. It then
+///   catches up in one *step*. If the clocks are set back during the hold, the jump has no effect.
+/// - If the clocks jump back, the cluster time stays ahead, because it never goes back. It runs 1 %
+///   slower until the clocks have caught up.
 ///
-/// A deadline would end early if an entry had a time that lags, and a later entry had a time that does
-/// not. These rules prevent that:
+/// A timeout would end early if it started in an entry whose time lags, and a later entry had a
+/// time that does not lag. Three rules prevent that:
 ///
-/// - Each report answers a query, so its age is bounded. A report moves the time only as far as it
-///   proves that the time is wrong, and a late report does not move it at all.
-/// - A leader whose time lags announces the step in each entry: see [EntryTime].
-/// - A new leader continues the time of the latest term that it or one of its voters knows. If its log
-///   has entries of a later term, it does not start ahead of the time that those entries imply.
+/// - Each clock report answers a query, so its maximum age is known. A report moves the time only
+///   as far as it proves the time wrong, and a late report does not move it at all.
+/// - A leader whose time lags announces the coming step in each entry: see [EntryTime].
+/// - A new leader continues the time of the latest term that it or one of its voters knows. If its
+///   log has entries of a later term, it does not start ahead of the time that those entries imply.
 public final class ClusterClock implements InstantSource {
     static final long HOLD_MILLIS_MAX = Duration.ofMinutes(10).toMillis();
 
     private static final System.Logger LOG = System.getLogger(ClusterClock.class.getName());
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /// A time that is ahead within the tolerance loses a millisecond in so many.
+    /// A cluster time that is ahead by no more than the tolerance loses one millisecond in this
+    /// many.
     private static final long CORRECTION = 8;
 
-    /// The same for a time that is further ahead, and for a time that is behind within the tolerance.
-    /// While the time catches up, delays are shorter by this share.
+    /// The slower rate of correction: one millisecond in this many. It applies if the cluster time
+    /// is ahead by more than the tolerance, or behind within the tolerance. While the time catches
+    /// up, delays are shorter by this fraction.
     private static final long SLOW_CORRECTION = 100;
 
-    /// Clocks that agree can differ by so much, because each is rounded to milliseconds.
+    /// Clocks that agree can still differ by this much, because each reading is rounded to
+    /// milliseconds.
     private static final long ROUNDING_MILLIS = 2;
 
     /// Clocks that are closer than this are taken to agree.
@@ -55,7 +61,7 @@ public final class ClusterClock implements InstantSource {
 
     /// The time of a log entry, and the term of the leader that wrote it.
     public record LoggedTime(long term, EntryTime time) {
-        /// @param entry one with commands
+        /// Returns the time of a log entry, which must be an entry with commands.
         public static LoggedTime of(LogEntry entry) {
             return new LoggedTime(
                     entry.term(), CommandBatch.decode(entry.payload()).time());
@@ -66,32 +72,36 @@ public final class ClusterClock implements InstantSource {
     private final MonotonicClock monotonicClock;
     private final VoterClocks voterClocks;
 
-    /// The last entry that was written or applied.
+    /// The time and term of the last entry that this member has written or applied.
     private LoggedTime last;
 
-    /// The highest time of such an entry.
+    /// The highest time of any entry that this member has written or applied.
     private long lastMillis;
 
-    /// The term of the leader whose time this member continues; 0 if it has neither led nor learned the
-    /// time from another member since its start.
+    /// The term of the leader whose cluster time this member continues. It is 0 if, since its
+    /// start, this member has neither led nor learned the time from another member.
     private long timeTerm;
 
     private boolean isLeading;
 
-    /// The time at `updatedNanos`, and its fraction of a millisecond.
+    /// The cluster time at the monotonic time `updatedNanos`. `fractionNanos` holds the part below
+    /// a millisecond.
     private long timeMillis;
 
     private long fractionNanos;
     private long updatedNanos;
 
-    /// See [ClockStatus].
+    /// How far the cluster time is behind the clocks of a majority; see [ClockStatus].
     private long behindMillis;
 
     private long ownErrorMillis;
     private long holdEndNanos;
     private long leaderHoldEndNanos;
 
-    /// @param last the last entry in this member's log that has a time; with the time 0 if there is none
+    /// Creates the clock at a member's start.
+    ///
+    /// @param last the time of the last entry in this member's log that has one; the time is 0 if
+    ///     there is no such entry
     public ClusterClock(MemberId self, WallClock wallClock, MonotonicClock monotonicClock, LoggedTime last) {
         this.voterClocks = new VoterClocks(self);
         this.wallClock = wallClock;
@@ -117,20 +127,24 @@ public final class ClusterClock implements InstantSource {
             timeMillis = timeByLog(wallMillis);
         }
         moveTo(Math.max(timeMillis, lastMillis));
-        // Without reports, as after a pause, a jump that is held back must still be announced.
+        // Without recent reports, for example after a pause, keep the known lag, so that a held jump is still
+        // announced.
         long majorityMillis =
                 range.isOfMajority() || !isKnown ? target(range, wallMillis, timeMillis) : timeMillis + behindMillis;
         ownErrorMillis = beyondTolerance(wallMillis - majorityMillis);
         hold(beyondTolerance(majorityMillis - timeMillis), range.isOfMajority());
     }
 
-    /// Sets the time, and keeps what is known about the clocks of the majority.
+    /// Sets the cluster time, and adjusts the lag so that the estimate of the majority's clocks
+    /// stays the same.
     private void moveTo(long millis) {
         behindMillis = behindMillis == 0 ? 0 : beyondTolerance(behindMillis + timeMillis - millis);
         timeMillis = millis;
     }
 
-    /// Returns the time of the majority that is nearest to another one, or this member's own if it is the same.
+    /// Returns the time to correct towards: the point in the majority's range that is nearest to
+    /// `nearMillis`. If this member's own wall clock agrees with that point, returns the wall clock
+    /// instead.
     private static long target(VoterClocks.Range range, long wallMillis, long nearMillis) {
         long majorityMillis = range.nearest(nearMillis);
         return range.isOfMajority() && Math.abs(wallMillis - majorityMillis) <= AGREEMENT_MILLIS
@@ -142,9 +156,10 @@ public final class ClusterClock implements InstantSource {
         return Math.abs(millis) > TOLERANCE_MILLIS ? millis : 0;
     }
 
-    /// Returns the time that continues the last entry, for a member that has not followed the leader of
-    /// that entry, as after a stop of all members. The time lags as much as the entry announces. No
-    /// monotonic clock has measured the time since, so a long stop is held back like a jump.
+    /// Derives the cluster time from the last log entry and the wall clocks. This is for a member
+    /// that has not followed the leader of that entry, as after a restart of all members. The
+    /// result lags by the step that the entry announces. No monotonic clock has measured the
+    /// downtime, so a long one is treated like a jump, and held.
     private long timeByLog(long wallMillis) {
         VoterClocks.Range range = voterClocks.range(wallMillis, updatedNanos, true);
         long millis = target(range, wallMillis, range.earliestMillis()) - last.time.stepMillis();
@@ -170,7 +185,10 @@ public final class ClusterClock implements InstantSource {
         }
     }
 
-    /// @param isConfirmed whether a majority has recently reported the clocks that cause this difference
+    /// Records the current lag. Starts a hold for a new jump, and on the leader takes the step once
+    /// the hold is over.
+    ///
+    /// @param isConfirmed whether a majority has recently reported the clocks that cause this lag
     private void hold(long nowBehindMillis, boolean isConfirmed) {
         boolean isNewJump = behindMillis <= 0 || nowBehindMillis - behindMillis > TOLERANCE_MILLIS;
         boolean isOver = isLeading && updatedNanos - holdEndNanos >= 0;
@@ -182,7 +200,8 @@ public final class ClusterClock implements InstantSource {
         }
     }
 
-    /// The step must not come earlier than the log announces it.
+    /// Starts to hold a jump. The hold lasts as long as the jump is large, and at least until the
+    /// step that the log has already announced, but never longer than [#HOLD_MILLIS_MAX].
     private void beginHold() {
         long millis = Math.max(behindMillis, last.time.stepAtMillis() - timeMillis);
         holdEndNanos = updatedNanos + Math.min(millis, HOLD_MILLIS_MAX) * NANOS_PER_MILLI;
@@ -203,7 +222,7 @@ public final class ClusterClock implements InstantSource {
         behindMillis = 0;
     }
 
-    /// The time that an entry would have now.
+    /// Returns the current cluster time in milliseconds since 1970.
     @Override
     public synchronized long millis() {
         update();
@@ -225,9 +244,10 @@ public final class ClusterClock implements InstantSource {
         voterClocks.voters(voters);
     }
 
-    /// This member begins to lead.
+    /// Notes that this member has become the leader.
     ///
-    /// @param lastInLog the last entry of its log that has a time; null if that entry is applied
+    /// @param lastInLog the time of the last entry in its log that has one; may be null if that
+    ///     entry is already applied
     public synchronized void leads(long term, @Nullable LoggedTime lastInLog) {
         if (lastInLog != null) {
             last = lastInLog;
@@ -238,7 +258,7 @@ public final class ClusterClock implements InstantSource {
             moveTo(Math.min(timeMillis, timeByLog(wallClock.millis())));
         }
         if (behindMillis == 0 && timeMillis < last.time.stepAtMillis()) {
-            // This holds until a majority has reported its clocks.
+            // Assume the lag that the log announces, until a majority has reported its clocks.
             behindMillis = last.time.stepMillis();
         }
         timeTerm = term;
@@ -246,12 +266,13 @@ public final class ClusterClock implements InstantSource {
         beginHold();
     }
 
-    /// This member does not lead.
+    /// Notes that this member is not the leader.
     public synchronized void follows() {
         isLeading = false;
     }
 
-    /// Takes the jump that is held back, if this member leads and the jump is not larger.
+    /// Ends the hold at an operator's request, and lets the cluster time jump. Does nothing if this
+    /// member does not lead, or if the jump is larger than `jumpMillisMax`.
     public synchronized void accept(long jumpMillisMax) {
         update();
         if (isLeading && behindMillis > 0 && behindMillis <= jumpMillisMax) {
@@ -259,7 +280,8 @@ public final class ClusterClock implements InstantSource {
         }
     }
 
-    /// Returns a copy of an encoded batch with the time of this call. Only on the leader.
+    /// Returns a copy of an encoded batch with the current cluster time written into it. Only the
+    /// leader calls this.
     public synchronized byte[] stamp(byte[] payload) {
         lastMillis = millis();
         EntryTime time = behindMillis > 0
@@ -280,7 +302,7 @@ public final class ClusterClock implements InstantSource {
         return voterClocks.hasReportOf(member);
     }
 
-    /// Another member has answered a query of this process.
+    /// Handles the clock report with which another member has answered a query of this process.
     public synchronized void reported(MemberId from, ClockReport report) {
         update();
         // The sender has read its clocks at some moment since the query.
@@ -297,12 +319,14 @@ public final class ClusterClock implements InstantSource {
         }
         timeTerm = report.term();
         if (report.isLeader()) {
-            // This member converts the times of its clients by the moment of the leader's step.
+            // Remember when the leader will take its step, because converting the times of clients depends on that
+            // moment.
             leaderHoldEndNanos = updatedNanos + report.holdMillis() * NANOS_PER_MILLI;
         }
     }
 
-    /// An entry was applied. It can be of any age, so its time is only a lower bound.
+    /// Notes the time of an applied entry. The entry can be of any age, so its time is only a lower
+    /// bound for the cluster time.
     public synchronized void applied(LoggedTime entry) {
         if (entry.term > last.term || entry.time.millis() >= last.time.millis()) {
             last = entry;

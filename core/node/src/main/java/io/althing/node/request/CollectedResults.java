@@ -7,8 +7,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The results of commands that share a log entry, as one result. Used by one thread at a time: they
-/// are answered one after the other.
+/// Collects the results of commands that share a log entry, and passes them on as one list. It
+/// needs no lock, because the commands are answered one after the other.
 public final class CollectedResults {
     private final List<CommandResult> commandResults;
     private final int count;
@@ -21,9 +21,9 @@ public final class CollectedResults {
         this.reply = reply;
     }
 
-    /// Returns what receives the outcome of each command.
+    /// Returns one callback for each of `count` commands.
     ///
-    /// @param reply called with the last of them
+    /// @param reply called once all these callbacks have been called
     public static List<Consumer<Outcome<CommandResult>>> replies(
             int count, Consumer<Outcome<List<CommandResult>>> reply) {
         return Collections.nCopies(count, new CollectedResults(count, reply)::add);

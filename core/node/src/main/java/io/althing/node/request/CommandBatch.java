@@ -5,17 +5,19 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Commands of one member that share a log entry.
+/// The commands of one member that share a log entry.
 ///
-/// Layout: version (1 byte), time, origin, incarnation, batch id (8 bytes each),
-/// count (4), then per command its length (4) and bytes. Version 4 is for
-/// a time that announces a step: when it is taken and its size follow at the end (8 bytes each).
+/// The layout, with sizes in bytes, is: version (1); time, origin, incarnation and batch id (8
+/// each); the number of commands (4); and for each command its length (4) and its bytes. Version 4
+/// is used if the time announces a step (see [EntryTime]). The time and the size of that step then
+/// follow at the end (8 each).
 ///
-/// @param time when the leader appended it: see [ClusterClock]; 0 on its way to the leader
-/// @param origin the member whose clients sent them
-/// @param incarnation drawn at random at each start of that member, so that it does not mistake
-///     batches from before a restart for its current ones
-/// @param batchId chosen by the origin
+/// @param time the cluster time at which the leader appended the batch (see [ClusterClock]); 0
+///     until then
+/// @param origin the id of the member whose clients sent the commands
+/// @param incarnation a random number that is new at each start of that member, so that it does not
+///     mistake batches from before a restart for current ones
+/// @param batchId a number that the origin has chosen to identify the batch
 public record CommandBatch(EntryTime time, long origin, long incarnation, long batchId, List<ByteBuffer> commands) {
     private static final byte VERSION = 3;
     private static final byte VERSION_WITH_STEP = 4;
@@ -41,7 +43,7 @@ public record CommandBatch(EntryTime time, long origin, long incarnation, long b
         return out.array();
     }
 
-    /// Returns this batch with another command at a position.
+    /// Encodes this batch with the command at `position` replaced.
     public byte[] encodeWith(int position, ByteBuffer command) {
         List<byte[]> all = new ArrayList<>();
         for (int i = 0; i < commands.size(); i++) {
@@ -52,18 +54,20 @@ public record CommandBatch(EntryTime time, long origin, long incarnation, long b
         return withTime(encode(origin, incarnation, batchId, all), time);
     }
 
-    /// Tells this batch from others at the same index, in other terms or clusters.
+    /// Returns a checksum that distinguishes this batch from other batches at the same log index,
+    /// in other terms or clusters.
     public int check() {
         return Long.hashCode(incarnation + batchId + timeMillis());
     }
 
-    /// Returns a copy of an encoded batch that has a time. The original stays as it is: the log may have it,
-    /// from an earlier term.
+    /// Returns a copy of an encoded batch with the given time. The original must not change,
+    /// because the log may hold it from an earlier term.
     static byte[] withTime(byte[] payload, long millis) {
         return ByteBuffer.wrap(payload.clone()).putLong(1, millis).array();
     }
 
-    /// As before, for a time that may announce a step.
+    /// Returns a copy of an encoded batch with the given time, including any step that the time
+    /// announces.
     static byte[] withTime(byte[] payload, EntryTime time) {
         if (time.stepMillis() == 0) {
             return withTime(payload, time.millis());
@@ -86,6 +90,8 @@ public record CommandBatch(EntryTime time, long origin, long incarnation, long b
         return ByteBuffer.wrap(payload).getInt(HEAD_BYTES - Integer.BYTES);
     }
 
+    /// Decodes the payload of a log entry.
+    ///
     /// @throws IllegalArgumentException if the bytes are not exactly one batch of a known version
     public static CommandBatch decode(byte[] payload) {
         ByteBuffer in = ByteBuffer.wrap(payload);

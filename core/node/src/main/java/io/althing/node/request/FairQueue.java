@@ -40,7 +40,7 @@ final class FairQueue<T> {
         return entries.isEmpty();
     }
 
-    /// Returns the next item; there must be one.
+    /// Returns the next item without removing it. The queue must not be empty.
     T next() {
         return entries.element().item;
     }

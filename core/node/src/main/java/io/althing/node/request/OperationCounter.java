@@ -5,8 +5,8 @@ import io.althing.store.command.CommandResult;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Counts executed operations like etcd: each operation, and a transaction too if it has more than
-/// one.
+/// Counts executed operations for the metrics, as etcd does. Each put, delete and range is counted,
+/// and a transaction is counted too if it executes more than one operation.
 public final class OperationCounter {
     private OperationCounter() {}
 

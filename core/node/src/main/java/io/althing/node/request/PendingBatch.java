@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import jdk.jfr.FlightRecorder;
 import org.jspecify.annotations.Nullable;
 
-/// A batch of this member's own commands that is being replicated, with the clients that wait for
-/// it.
+/// A batch of this member's own commands that is being replicated, with the callbacks of the
+/// clients that wait for it.
 ///
-/// Only the thread that removes the batch from the table of open batches may answer it. The fields
-/// `addressed…` are for the core thread only.
+/// Only the thread that removes the batch from the open batches of the [WriteQueue] may answer it.
+/// Only the core thread changes `addressedTerm` and `addressedNanos`.
 public final class PendingBatch {
     public final long id;
     public final byte[] payload;
@@ -24,10 +24,11 @@ public final class PendingBatch {
     private final List<Consumer<Outcome<CommandResult>>> replies;
     private final List<WriteLatencyMetrics.Listener> latencyListeners;
 
-    /// Starts when the batch is created.
+    /// The Flight Recorder event, whose timing starts when the batch is created; null if the
+    /// recorder is not initialized.
     private final @Nullable WriteEvent event = FlightRecorder.isInitialized() ? new WriteEvent() : null;
 
-    /// The term of the leader that it was sent to; 0 if it is not sent.
+    /// The term of the leader to which the batch was sent; 0 while it waits to be sent.
     public long addressedTerm;
 
     /// When it was last sent to a leader.
@@ -50,12 +51,13 @@ public final class PendingBatch {
         this.latencyListeners = latencyListeners;
     }
 
-    /// The user whose commands a bulk batch has, empty if anonymous; null for other batches.
+    /// For a batch of bulk writes, returns the user who sent them, or an empty string for an
+    /// anonymous caller. Returns null for other batches.
     public @Nullable String bulkUser() {
         return selection.bulkUser();
     }
 
-    /// The number of requests in the batch.
+    /// Returns the number of commands in the batch.
     int count() {
         return replies.size();
     }

@@ -17,11 +17,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Linearizable reads. Many reads share one ReadIndex request to the leader, and then wait until
-/// this member has applied the returned index.
+/// The linearizable reads that wait at this member. Many reads share one *ReadIndex request*, which
+/// asks the leader for its commit index. They then wait until this member has applied that index.
 ///
-/// Requests can be repeated safely: a lost or refused one is sent again, with a new id, until the
-/// deadline. All methods but [#submit] are for the core thread, unless noted.
+/// A lost or refused request is sent again with a new id, until the reads reach their deadline. All
+/// methods except [#submit] are used on the core thread only, unless noted.
 public final class ReadIndexQueue {
     private static final int REQUESTS_MAX = 2;
     private static final int WAITING_MAX = 100_000;
@@ -71,13 +71,13 @@ public final class ReadIndexQueue {
         arrived.add(new Request(deadlineNanos, reply));
     }
 
-    /// Whether a read has succeeded since the start. Then everything that was committed before the
-    /// start is applied. Any thread.
+    /// Returns whether a linearizable read has succeeded since this member started. If so, it has
+    /// applied everything that was committed before its start. Thread-safe.
     public boolean isCaughtUp() {
         return isCaughtUp;
     }
 
-    /// Whether any read is waiting. Any thread.
+    /// Returns whether any read is waiting. Thread-safe.
     public boolean isAwaited() {
         return waiting.get() > 0;
     }
@@ -125,7 +125,7 @@ public final class ReadIndexQueue {
         }
     }
 
-    /// The request was refused; it is repeated when a leader is known.
+    /// Handles a refused request: its reads are queued again, and are sent when a leader is known.
     public void refused(long readId) {
         PendingQuery batch = requested.remove(readId);
         if (batch != null) {
@@ -181,7 +181,7 @@ public final class ReadIndexQueue {
         }
     }
 
-    /// The member stops: answers all waiting reads.
+    /// Fails all waiting reads, because the member is stopping.
     public void stop() {
         collectArrived();
         requested.values().forEach(batch -> requeue(batch.requests));

@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Clients' reads of the applied state. May be used from any thread.
+/// Executes the reads of clients on this member's store, either linearizably or locally.
+/// Thread-safe.
 public final class ReadService {
     /// Calls back once the store is fresh enough for a linearizable read.
     public interface ReadBarrier {
@@ -55,8 +56,9 @@ public final class ReadService {
         });
     }
 
-    /// After a restart the state may be older than what this member returned to clients before.
-    /// Until it has caught up, these reads are linearizable too.
+    /// Reads this member's own state without asking the leader. After a restart, that state may be
+    /// older than what this member has returned before. So until the member has caught up, the read
+    /// is done linearizably.
     public void local(Function<Store, CommandResult> read, Consumer<Outcome<CommandResult>> reply) {
         if (!isCaughtUp.getAsBoolean()) {
             linearizable(read, reply);
@@ -80,7 +82,8 @@ public final class ReadService {
         return commandResult;
     }
 
-    /// The store is closed when a snapshot replaces it; the read is then repeated on the new store.
+    /// Runs a read on the current store. If a snapshot replaces and closes that store meanwhile,
+    /// the read is repeated on the new one.
     private CommandResult onOpenStore(Function<Store, CommandResult> read) {
         while (true) {
             Store current = store.get();
@@ -95,7 +98,8 @@ public final class ReadService {
         }
     }
 
-    /// The store is closed for good.
+    /// Notes that the member is stopping, so that a read on the closed store fails instead of being
+    /// repeated.
     public void stop() {
         isStopped = true;
     }

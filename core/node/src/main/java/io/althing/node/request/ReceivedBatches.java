@@ -9,12 +9,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// Batches that other members forwarded to this one as the leader. Used on the core thread only.
+/// Proposes the batches that other members forward to this member as their leader. Used on the core
+/// thread only.
 ///
 /// A batch can arrive twice in one term, if its sender lost the connection and could not know
-/// whether the first copy arrived. It is proposed once.
+/// whether the first copy arrived. It is then proposed only once.
 public final class ReceivedBatches {
-    /// Remembered batches per sender; many more than a sender has open at a time.
+    /// How many batch ids are remembered for each sender, to detect duplicates. It is far more than
+    /// a sender has open at a time.
     private static final int REMEMBERED_MAX = 1024;
 
     private record Origin(MemberId from, long term, long batchId) {}
@@ -56,20 +58,23 @@ public final class ReceivedBatches {
     /// This member leads `newTerm` from now on.
     public void leads(long newTerm) {
         ledTerm = newTerm;
-        // Those that were held back when an earlier leadership ended.
+        // Forget the batches that were still held back when an earlier leadership ended.
         proposed.clear();
     }
 
-    /// A refusal means that the batch was not appended in its term and never will be. Only the
-    /// process that led that term knows this: before a restart the same member may have appended
-    /// and replicated the batch. If this member does not respond, the sender only waits longer,
-    /// until an entry of a later term is applied. After a wrong refusal it would write the batch
-    /// twice.
+    /// Proposes a forwarded batch, unless it is a duplicate. A batch for a term that this process
+    /// has not led is ignored, not refused.
+    ///
+    /// A refusal promises that the batch was not appended in its term and never will be. Only the
+    /// process that led that term can know this, because the same member may have appended the
+    /// batch before a restart. After a wrong refusal, the sender would write the batch twice.
+    /// Without a response it only waits longer, until it applies an entry of a later term.
     public void received(MemberId from, PeerMessage.Forward forward) {
         received(from, forward, propose);
     }
 
-    /// The same for a bulk batch, which is proposed when it is its turn.
+    /// Handles a forwarded batch of bulk writes. It is treated like any other, but is proposed only
+    /// when `admission` gives it its turn.
     public void received(MemberId from, PeerMessage.ForwardBulk bulk, BulkAdmission admission) {
         received(
                 from,
@@ -88,7 +93,7 @@ public final class ReceivedBatches {
         if (!seen.computeIfAbsent(from, any -> new Seen()).add(forward.batchId())) {
             return;
         }
-        // This member's own batches have positive numbers.
+        // Use negative proposal ids, because this member's own batches have positive ones.
         long proposalId = --lastProposalId;
         proposed.put(proposalId, new Origin(from, forward.term(), forward.batchId()));
         next.accept(new RaftInput.Proposal(proposalId, forward.term(), forward.payload()));

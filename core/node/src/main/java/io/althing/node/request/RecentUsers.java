@@ -3,7 +3,8 @@ package io.althing.node.request;
 import io.althing.store.command.Command;
 import java.util.List;
 
-/// Whether several users write to the cluster, through any members. Each member sees that in the log.
+/// Detects whether more than one user has recently written to the cluster, through any member. It
+/// does so by looking at the applied commands.
 final class RecentUsers {
     private static final long REMEMBERED_NANOS = 10_000_000_000L;
 
@@ -16,7 +17,7 @@ final class RecentUsers {
         changedNanos = nowNanos - REMEMBERED_NANOS;
     }
 
-    /// Called on the apply thread.
+    /// Notes the users of applied commands. Called on the apply thread.
     void applied(List<Command> commands, long nowNanos) {
         for (Command command : commands) {
             if (command instanceof Command.Authenticated known

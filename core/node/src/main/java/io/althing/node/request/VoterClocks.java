@@ -6,21 +6,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// The wall clocks of the voters, continued from their last reports with this member's monotonic
-/// clock. Not thread-safe.
+/// Estimates what the voters' wall clocks show now, by adding the elapsed monotonic time to their
+/// last reports. Not thread-safe.
 final class VoterClocks {
-    /// Members report once per second.
+    /// A report that is older than this is ignored. Members normally report once per second.
     private static final long AGE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    /// A report that has taken longer says too little about a clock, unless nothing else is known.
+    /// A report whose round trip took longer than this is too imprecise, and is used only if
+    /// nothing better is known.
     static final long DELAY_MILLIS_MAX = 500;
 
-    /// The times that no majority contradicts. One wrong clock of three or more moves neither end
-    /// past a right clock; with an odd number of voters that have all reported, both are the median.
+    /// The range of times that no majority of the voters' clocks contradicts. With three or more
+    /// voters, one wrong clock cannot move either end beyond a correct clock. If the number of
+    /// voters is odd and all have reported, both ends are the median.
     ///
     /// @param earliestMillis the latest time that the clocks of a majority have reached
     /// @param latestMillis the earliest time that the clocks of a majority have not passed
-    /// @param isOfMajority false if too few voters have reported; both ends are the lowest clock then
+    /// @param isOfMajority false if too few voters have reported. Both ends are then the lowest
+    ///     known clock
     record Range(long earliestMillis, long latestMillis, boolean isOfMajority) {
         long nearest(long millis) {
             return isOfMajority ? Math.clamp(millis, earliestMillis, latestMillis) : millis;
@@ -41,9 +44,9 @@ final class VoterClocks {
         voters = current;
     }
 
-    /// Records that the clock of another member shows between `wallMillis` and `wallMillis +
-    /// delayMillis` now. Of these times, the one nearest to this member's clock counts. So right clocks
-    /// agree, however late a report is.
+    /// Records that another member's clock now shows a time between `wallMillis` and `wallMillis +
+    /// delayMillis`. Within that interval, the time nearest to this member's own clock is used. So
+    /// correct clocks always agree, however late a report arrives.
     void reported(MemberId from, long wallMillis, long delayMillis, long ownMillis, long nowNanos) {
         reports.values().removeIf(report -> nowNanos - report.receivedNanos > AGE_NANOS_MAX);
         long nearestMillis = wallMillis + Math.clamp(ownMillis - wallMillis, 0, delayMillis);
@@ -55,7 +58,9 @@ final class VoterClocks {
         return reports.containsKey(member);
     }
 
-    /// @param countsLate whether reports count that took longer than [#DELAY_MILLIS_MAX]
+    /// Returns the range of times that the voters' clocks support now.
+    ///
+    /// @param countsLate whether to include reports that took longer than [#DELAY_MILLIS_MAX]
     Range range(long ownMillis, long nowNanos, boolean countsLate) {
         long[] known = new long[voters.size()];
         int count = 0;

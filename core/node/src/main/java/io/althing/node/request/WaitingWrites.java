@@ -12,37 +12,43 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Requests that are not in a batch yet, and the choice of those for the next batch. Used on the core
-/// thread only.
+/// Holds the write requests that are not yet in a batch, and selects those for the next batch. Used
+/// on the core thread only.
 ///
-/// Each sender has a queue, and takes its turn in the class of its first request. So a sender's
-/// requests keep their order, and a flood delays only what its own sender sends after it.
+/// Each sender, usually a connection, has its own queue. That queue competes in the priority class
+/// of its first request. So the requests of a sender keep their order, and a flood delays only the
+/// later requests of the same sender.
 ///
-/// Bulk has batches of its own, each of one user, which the leader may hold back ([BulkAdmission]).
-/// Therefore all requests of a sender count as bulk while one of its bulk batches is open.
+/// Bulk writes go into separate batches, one user per batch, which the leader may hold back (see
+/// [BulkAdmission]). To keep their order, all requests of a sender therefore count as bulk while
+/// one of its bulk batches is *open*, that is, created but not yet applied.
 final class WaitingWrites {
-    /// If this many batches are open, further commands wait and form larger batches: the slower the
-    /// log, the larger the batches. Bulk does not count.
+    /// The maximum number of open batches, not counting bulk batches. Further commands wait, so the
+    /// slower the log is, the larger the batches become.
     private static final int BATCHES_MAX = 4;
 
     private static final int BATCH_BYTES_MAX = 256 << 10;
     private static final int BATCH_COMMANDS_MAX = 2048;
 
-    /// Further batches for liveness only. They are small, so that a flood of locks gains little by them.
+    /// The number of additional batches that only commands of the class LIVENESS may use. These
+    /// batches are small, so a flood of lock requests gains little from them.
     private static final int LIVENESS_BATCHES_MAX = 2;
 
     private static final long LIVENESS_BATCH_COST_MAX = 128 << 10;
 
-    /// More than the leader admits, so that it has the next batch of each user at hand.
+    /// The limit for the cost of one user's open bulk batches. It is more than the leader admits at
+    /// once, so that the leader always has the user's next batch ready.
     private static final long USER_BULK_COST_MAX = 1 << 20;
 
-    /// For all users together.
+    /// The maximum number of open bulk batches of all users together.
     private static final int BULK_BATCHES_MAX = 64;
 
     private static final long BULK_COST_MAX = 16 << 20;
 
-    /// Only the leader can share the log among the users of all members, and it does so for bulk. A
-    /// user that has the cluster to itself needs no share, and is faster with large batches.
+    /// While several users write, a user with more outstanding commands than this is demoted to the
+    /// bulk class. Only the leader can share the log fairly among the users of all members, and it
+    /// does so only for bulk writes. A user who writes alone is not demoted, and is faster with
+    /// large batches.
     @Limit(
             of = "outstanding writes of a user at a member, while other users write too",
             beyond = "they have the priority of messages")
@@ -55,7 +61,8 @@ final class WaitingWrites {
 
     private record Taken(Flow flow, WorkClass workClass, int commands) {}
 
-    /// The requests of one batch. They count as in flight until it is [#closed].
+    /// The requests that were selected for one batch. They count as in flight until [#closed] is
+    /// called.
     static final class Selection {
         final List<WriteRequest> requests = new ArrayList<>();
         private final List<Taken> taken = new ArrayList<>();
@@ -63,7 +70,9 @@ final class WaitingWrites {
         private int commands;
         private int sizeBytes;
 
-        /// @param slot the class whose limit of open batches it counts against
+        /// Creates an empty selection.
+        ///
+        /// @param slot the class whose limit of open batches this batch counts against
         private Selection(WorkClass slot) {
             this.slot = slot;
         }
@@ -86,7 +95,7 @@ final class WaitingWrites {
     private static final class User {
         final FairQueue<Flow> bulk = new FairQueue<>();
 
-        /// Commands that wait or are in flight.
+        /// The number of this user's commands that are waiting or in flight, by class.
         private final Map<WorkClass, Integer> outstanding = new EnumMap<>(WorkClass.class);
 
         long waitingBytes;
@@ -95,7 +104,9 @@ final class WaitingWrites {
         long bulkCost;
         boolean isInRotation;
 
-        /// Two batches may always be open, and more than [#BATCHES_MAX] only if they are large.
+        /// Returns whether this user may open another bulk batch. Two are always allowed. More are
+        /// allowed within the user's cost limit, but more than [#BATCHES_MAX] only if the open ones
+        /// are large.
         boolean mayOpenBulk(long batchCostMax) {
             boolean areLarge = bulkCost >= bulkBatches * batchCostMax / 2;
             return bulkBatches < 2 || bulkCost < USER_BULK_COST_MAX && (bulkBatches < BATCHES_MAX || areLarge);
@@ -106,7 +117,8 @@ final class WaitingWrites {
         }
     }
 
-    /// The requests of one sender. While it has any, it is in exactly one fair queue.
+    /// The queue of one sender's requests. While it is not empty, it is in exactly one of the fair
+    /// queues.
     private static final class Flow {
         final WriteRequest.Sender sender;
         final User user;
@@ -127,7 +139,8 @@ final class WaitingWrites {
     private final FairQueue<Flow> liveness = new FairQueue<>();
     private final FairQueue<Flow> ordinary = new FairQueue<>();
 
-    /// Users that have bulk waiting and may open another batch.
+    /// The users who have bulk writes waiting and may open another batch, in the order of their
+    /// turns.
     private final ArrayDeque<User> bulkRotation = new ArrayDeque<>();
 
     private long waitingBytes;
@@ -137,14 +150,19 @@ final class WaitingWrites {
     private int bulkBatches;
     private long bulkCost;
 
-    /// @param bytesMax of all requests that wait
+    /// Creates an empty set of queues.
+    ///
+    /// @param bytesMax the limit for the memory of all waiting requests
     WaitingWrites(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    /// Adds a request, unless its sender or its user has too much waiting. Their limits are multiples
-    /// of the space that is left (dynamic thresholds, Choudhury and Hahne, 1998): floods never take all
-    /// of it, however many there are, and a client that has little waiting is not refused.
+    /// Adds a request. Returns false instead if its sender or its user already has too much
+    /// waiting.
+    ///
+    /// These limits are multiples of the free space (dynamic thresholds, Choudhury and Hahne,
+    /// 1998). So any number of floods leaves some space, and a client with little waiting is not
+    /// refused.
     boolean add(WriteRequest request) {
         WriteRequest.Sender sender = request.sender();
         Flow flow = flows.get(sender);
@@ -229,7 +247,8 @@ final class WaitingWrites {
         return hasSpace && !bulkRotation.isEmpty() ? nextBulk(bulkRotation.remove()) : null;
     }
 
-    /// Liveness goes first, but leaves half of the batch to ordinary requests.
+    /// Selects a batch of LIVENESS and ORDINARY requests. LIVENESS requests go first, but leave
+    /// half of the batch to ordinary requests if any are waiting.
     private Selection nextShared() {
         var selection = new Selection(WorkClass.ORDINARY);
         while (selection.commands < BATCH_COMMANDS_MAX) {
@@ -259,7 +278,8 @@ final class WaitingWrites {
         return selection;
     }
 
-    /// The first request of a batch always fits.
+    /// Returns whether the queue has a next request that fits into the batch. The first request of
+    /// a batch always fits.
     private static boolean fits(FairQueue<Flow> queue, Selection selection, long costMax) {
         return !queue.isEmpty()
                 && (selection.requests.isEmpty()
@@ -279,7 +299,7 @@ final class WaitingWrites {
         schedule(flow);
     }
 
-    /// The batch was applied, or given up.
+    /// Releases the limits that a batch has occupied, after it was applied or has failed.
     void closed(Selection selection) {
         for (Taken each : selection.taken) {
             each.flow.inFlight--;
@@ -300,8 +320,8 @@ final class WaitingWrites {
         }
     }
 
-    /// Removes and returns the first requests of each sender, as long as they meet a condition, and
-    /// forgets idle senders.
+    /// Removes and returns the requests at the head of each sender's queue for as long as they meet
+    /// the condition. Also forgets idle senders.
     List<WriteRequest> removeWhile(Predicate<WriteRequest> condition) {
         List<WriteRequest> removed = new ArrayList<>();
         for (var each = flows.values().iterator(); each.hasNext(); ) {

@@ -19,10 +19,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps writes without permission out of the log. Any thread. Apply checks again, and decides.
+/// Keeps writes that lack permission out of the log. This is only an early check: the final
+/// decision is made when a command is applied. Thread-safe.
 ///
-/// This member's state may lack a permission that another member has just acknowledged, so a write is
-/// refused only after a linearizable read. Later writes of the same user wait for that, to keep their order.
+/// This member's state may not yet contain a permission that another member has just acknowledged.
+/// So a write is refused only after a linearizable read has confirmed that the permission is
+/// missing. Later writes of the same user wait for that decision, to keep their order.
 public final class WriteAuthorization {
     private static final System.Logger LOG = System.getLogger(WriteAuthorization.class.getName());
 
@@ -63,7 +65,8 @@ public final class WriteAuthorization {
     private final Supplier<StoreView> store;
     private final ReadService.ReadBarrier readBarrier;
 
-    /// By user; the anonymous caller has the empty name. This object's lock guards all changes.
+    /// The waiting writes of each user. The anonymous caller has the empty name. All changes are
+    /// guarded by this object's lock.
     private final Map<String, UserWrites> waiting = new ConcurrentSkipListMap<>();
 
     private long waitingBytes;
@@ -73,10 +76,12 @@ public final class WriteAuthorization {
         this.readBarrier = readBarrier;
     }
 
-    /// Proposes the commands of one log entry if their user is allowed any of them, else refuses them.
+    /// Checks the commands of one log entry. Runs `propose` if their user has permission for at
+    /// least one of them, and otherwise calls `refuse`.
     ///
     /// @param propose runs during this call, or later on another thread
-    /// @param refuse is called instead, with a result for each command
+    /// @param refuse receives one failure for each command, or the reason why the check could not
+    ///     be made
     public void check(List<Command> commands, Runnable propose, Consumer<Outcome<List<CommandResult>>> refuse) {
         String user = userOf(commands.getFirst());
         boolean isAllowed = refusals(store.get(), commands).isEmpty();
@@ -115,7 +120,8 @@ public final class WriteAuthorization {
         };
     }
 
-    /// Clients of etcd compare the text of the error, so only the log can tell that a lease is the reason.
+    /// Logs a warning if a write was denied because of a lease. The error for the client cannot say
+    /// so, because etcd clients compare its text.
     private static void explainLease(StoreView state, Command command) {
         String user = userOf(command);
         long id = user.isEmpty() ? 0 : state.authorizer().forbiddenLease(Caller.of(user), command);
@@ -141,7 +147,9 @@ public final class WriteAuthorization {
         return asked instanceof Command.Authenticated authenticated ? authenticated.user() : "";
     }
 
-    /// Returns nothing if a command is allowed: it may change what the following ones need.
+    /// Returns one failure for each command if all of them lack permission. Returns an empty list
+    /// if any command is allowed, because that command may change which permissions the later ones
+    /// need.
     private static List<CommandResult> refusals(StoreView state, List<Command> commands) {
         if (!state.auth().isEnabled()) {
             return List.of();
@@ -158,7 +166,8 @@ public final class WriteAuthorization {
             }
             return refusals;
         } catch (RuntimeException _) {
-            // A snapshot has replaced the store, or a module has a defect, which apply will report.
+            // Let the write pass. Either a snapshot has replaced the store, or a module has a bug that will be
+            // reported when the command is applied.
             return List.of();
         }
     }
@@ -176,7 +185,8 @@ public final class WriteAuthorization {
         return true;
     }
 
-    /// Actions run without the lock, because they call back into protocols.
+    /// Sets the action for a waiting write, and runs the actions of this user that are ready, in
+    /// order. They run without the lock, because they call back into protocols.
     private void decide(String user, Write write, Runnable action) {
         synchronized (this) {
             write.action = action;

@@ -19,17 +19,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// This member's own commands: collected into batches, sent to the leader of a term, and answered
-/// when applied here.
+/// The writes of this member's own clients. It collects commands into batches, sends each batch to
+/// the leader, and keeps it *open* until this member has applied it. [WaitingWrites] decides which
+/// commands go next.
 ///
-/// A batch is sent to the leader of one term and may be appended in that term only. Once an entry
-/// of a later term is applied here and the batch is not, it never will be: all committed entries of
-/// its term come before. Only then is it sent again, to the new leader. So a change of leaders
-/// delays clients but causes neither errors nor duplicate writes.
+/// A batch is sent to the leader of one term, and may be appended only in that term. If this member
+/// applies an entry of a later term first, the batch can never be applied, because all committed
+/// entries of its term come earlier in the log. Only then is the batch sent again, to the new
+/// leader. So a change of leader delays clients, but causes neither errors nor duplicate writes.
 ///
-/// [WaitingWrites] decides which commands go next.
-///
-/// All methods but [#submit], [#claim] and [#applied] are for the core thread.
+/// All methods except [#submit], [#claim] and [#applied] are used on the core thread only.
 public final class WriteQueue {
     /// How long a deferred command waits for others to share an entry with.
     public static final long DEFER_NANOS = 5_000_000L;
@@ -40,7 +39,8 @@ public final class WriteQueue {
             beyond = "try later: from 3/4 of it for one connection, from 7/8 for one user")
     private static final long WAITING_BYTES_MAX = 128L << 20;
 
-    /// If a batch was applied so recently, requests wait for their turn and not for a leader.
+    /// If a batch was applied within this time, the log counts as advancing. Waiting requests then
+    /// suffer from overload, not from a missing leader.
     private static final long PROGRESS_NANOS = 500_000_000L;
 
     /// Sends a batch to the leader of its term.
@@ -58,7 +58,7 @@ public final class WriteQueue {
     private final ConcurrentLinkedQueue<WriteRequest> arrived = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /// Arrived commands that are not deferred.
+    /// The number of requests in `arrived` that are not deferred.
     private final AtomicInteger urgent = new AtomicInteger();
 
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -74,7 +74,9 @@ public final class WriteQueue {
     private long progressNanos;
     private boolean isBlocked;
 
-    /// @param timeoutNanos time from the arrival of a command to its deadline
+    /// Creates an empty queue.
+    ///
+    /// @param timeoutNanos the time from the arrival of a command to its deadline
     public WriteQueue(
             long self,
             long incarnation,
@@ -94,8 +96,8 @@ public final class WriteQueue {
         nodeMetrics.queue("batches", open::size);
         nodeMetrics.budget("writes", waitingBytes::get, waitingBytesMax);
         this.batchSender = batchSender;
-        // A random start: the leader may remember batches from before this member's restart, and
-        // must not take new ones for repetitions of them.
+        // Start at a random id. The leader may remember batches from before this member's restart, and must not
+        // mistake new ones for duplicates.
         this.lastBatchId = incarnation >>> 2;
     }
 
@@ -128,7 +130,8 @@ public final class WriteQueue {
             int bytes = request.commands().get(i).length;
             isTooLarge |= bytes > commandMaxBytes && bytes > WriteRequest.guaranteedBytes(commands.get(i), modules);
         }
-        // Only for a core thread that does not keep up: it refuses the senders of floods before this.
+        // This limit is reached only if the core thread cannot keep up. Otherwise that thread refuses the senders
+        // of floods earlier.
         boolean isFull = waitingBytes.get() >= waitingBytesMax;
         count(request, 1);
         if (isTooLarge || isFull) {
@@ -141,7 +144,9 @@ public final class WriteQueue {
         arrived.add(request);
     }
 
-    /// @param sign 1 if the request begins to wait, -1 if it stops
+    /// Updates the counts of waiting commands and bytes.
+    ///
+    /// @param sign 1 if the request starts waiting, -1 if it stops
     private void count(WriteRequest request, int sign) {
         int commands = sign * request.commands().size();
         waiting.addAndGet(commands);
@@ -158,8 +163,9 @@ public final class WriteQueue {
         request.refuse(reason);
     }
 
-    /// Removes a batch that was applied, on the apply thread; null if it belongs to another member
-    /// or was answered already.
+    /// Removes and returns the open batch that an applied log entry contains, so that the caller
+    /// can answer its clients. Returns null if the batch belongs to another member or was already
+    /// answered. Called on the apply thread.
     @Nullable
     public PendingBatch claim(CommandBatch batch) {
         return batch.origin() == self && batch.incarnation() == incarnation ? open.remove(batch.batchId()) : null;
@@ -236,7 +242,7 @@ public final class WriteQueue {
             count(request, -1);
             nodeMetrics.of(request.workClass()).waits.observe(Math.max(0, nowNanos - arrivedNanos(request)));
         }
-        // The payload has a copy of their bytes.
+        // Release the requests, because the payload will hold a copy of their bytes.
         selection.requests.clear();
         long id = ++lastBatchId;
         PendingBatch batch = new PendingBatch(
@@ -263,7 +269,8 @@ public final class WriteQueue {
         }
     }
 
-    /// This many of this member's batches were applied and answered.
+    /// Notes that `count` of this member's batches were applied and answered, which frees their
+    /// places for new batches.
     public void finished(int count) {
         isBlocked = false;
         if (count > 0) {
@@ -284,7 +291,8 @@ public final class WriteQueue {
         }
     }
 
-    /// The leader of `term` did not append the batch in that term and never will.
+    /// Handles the report that the leader of `term` did not append the batch and never will. The
+    /// batch is queued to be sent again.
     public void refused(long term, long batchId) {
         PendingBatch batch = open.get(batchId);
         if (batch != null && batch.addressedTerm == term) {
@@ -292,7 +300,8 @@ public final class WriteQueue {
         }
     }
 
-    /// This member, as the leader, refused the batch that it was just given.
+    /// Handles the refusal of a batch by this member's own Raft. The batch is queued to be sent
+    /// again.
     public void refused(long batchId) {
         PendingBatch batch = open.get(batchId);
         if (batch != null && batch.addressedTerm != 0) {
@@ -306,13 +315,14 @@ public final class WriteQueue {
         isBlocked = true;
     }
 
-    /// There may be a new leader, or the leader may have capacity again.
+    /// Resumes sending after a refusal, because there may be a new leader, or the leader may have
+    /// capacity again.
     public void unblock() {
         isBlocked = false;
     }
 
-    /// An entry of `term` is applied: batches that were sent in earlier terms and are still open
-    /// were never committed.
+    /// Queues the open batches of earlier terms to be sent again. Called once an entry of `term` is
+    /// applied, which proves that they were never committed.
     public void termApplied(long term) {
         unaddressed.clear();
         for (PendingBatch batch : inOrder) {
@@ -340,7 +350,8 @@ public final class WriteQueue {
         return batches;
     }
 
-    /// A snapshot replaced entries: it is unknown whether open batches were among them.
+    /// Fails all batches that were sent, with an unknown outcome. A snapshot has replaced log
+    /// entries, and it is unknown whether these batches were among them.
     public void snapshotInstalled() {
         for (PendingBatch batch : inOrder) {
             if (batch.addressedTerm != 0 && open.remove(batch.id, batch)) {
@@ -352,9 +363,11 @@ public final class WriteQueue {
         isBlocked = false;
     }
 
-    /// Fails the commands whose time has run out. While the log advances, a command that still waits
-    /// for its turn after half of its time is refused: its client can safely try again later, whereas in
-    /// a batch it could time out with an unknown outcome, and with it all other commands of that batch.
+    /// Fails the commands whose deadline has passed.
+    ///
+    /// While the log is advancing, a command that is still not in a batch after half of its time is
+    /// refused early. Its client can then safely retry. In a batch, it could time out with an
+    /// unknown outcome, and take all other commands of that batch with it.
     public void expire(long nowNanos) {
         collectArrived();
         for (PendingBatch batch : inOrder) {
@@ -379,7 +392,7 @@ public final class WriteQueue {
         }
     }
 
-    /// The member stops: answers all waiting commands.
+    /// Fails all waiting commands, because the member is stopping.
     public void stop() {
         collectArrived();
         queued.removeWhile(_ -> true).forEach(request -> refuse(request, Reason.STOPPED));

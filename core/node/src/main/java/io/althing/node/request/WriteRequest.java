@@ -16,10 +16,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Commands that share a batch, with their class of work and their sender.
+/// One or more encoded commands that must go into the same batch, with their priority class and
+/// their sender.
 ///
-/// @param isDeferred whether it may wait for other commands
-/// @param replies one for each command
+/// @param isDeferred whether the request may wait briefly for other commands
+/// @param replies one callback for each command
 record WriteRequest(
         List<byte[]> commands,
         int sizeBytes,
@@ -41,23 +42,27 @@ record WriteRequest(
             beyond = "it has the priority of messages")
     static final int ORDINARY_BYTES_MAX = 8 << 10;
 
-    /// For commands that share a batch, together.
+    /// A request whose commands together are larger than this counts as a bulk write.
     private static final int ORDINARY_REQUEST_BYTES_MAX = 128 << 10;
 
-    /// A command takes about as much time as so many further bytes.
+    /// The fixed cost of a command in bytes: handling one command takes about as long as handling
+    /// this many more bytes.
     private static final int COMMAND_COST = 2 << 10;
 
-    /// The memory of a command that waits, with its client's call, besides its bytes.
+    /// The estimated memory of a waiting command and its client's call, in addition to the
+    /// command's bytes.
     private static final int COMMAND_MEMORY_BYTES = 1 << 10;
 
-    /// The requests of one sender keep their order: see [WriteSource].
+    /// Identifies a source of requests that must keep their order: see [WriteSource].
     ///
-    /// @param user empty for an anonymous caller and for a member
-    /// @param group 0 for a connection
+    /// @param user empty for an anonymous caller and for the member itself
+    /// @param group separates the requests that have no connection by module and class; 0 for a
+    ///     connection
     record Sender(String user, int connection, int group) {
         private static final int MEMBER_GROUP = -1;
 
-        /// The owner of a fair share: the user, or the connection if there is no user.
+        /// Returns the key by which capacity is shared fairly: the user or, if there is no user,
+        /// this sender.
         Object owner() {
             return user.isEmpty() ? this : user;
         }
@@ -77,7 +82,8 @@ record WriteRequest(
         }
     }
 
-    /// Encodes and classifies commands, on the thread of their caller. The last one names the user.
+    /// Encodes commands and determines their priority class, on the caller's thread. The last
+    /// command determines the sender.
     static WriteRequest of(
             List<Command> commands,
             StateMachineModules modules,
@@ -92,7 +98,8 @@ record WriteRequest(
             byte[] bytes = CommandCodec.encode(command);
             encoded.add(bytes);
             sizeBytes += bytes.length;
-            // Only the leader sends expiries, which are large when many leases end together.
+            // Never demote an expiry for its size. Only the leader sends it, and it is large when many leases end
+            // together.
             if (!(command instanceof Command.ExpireLeases)) {
                 boolean isLarge = bytes.length > ORDINARY_BYTES_MAX || sizeBytes > ORDINARY_REQUEST_BYTES_MAX;
                 workClass = workClass
@@ -129,7 +136,8 @@ record WriteRequest(
         };
     }
 
-    /// See [StateMachineModule#guaranteedRequestBytes].
+    /// Returns the size up to which a command is accepted regardless of the member's limit; see
+    /// [StateMachineModule#guaranteedRequestBytes].
     static int guaranteedBytes(Command command, StateMachineModules modules) {
         return command.unwrap() instanceof Command.ModuleRequest request
                         && modules.find(request.module()) instanceof StateMachineModule module
@@ -137,7 +145,8 @@ record WriteRequest(
                 : 0;
     }
 
-    /// Returns what commands cost, in bytes.
+    /// Returns the cost of commands for fair sharing, in bytes: their size plus a fixed amount for
+    /// each command.
     static long costOf(int commands, long sizeBytes) {
         return sizeBytes + (long) commands * COMMAND_COST;
     }

@@ -30,7 +30,9 @@ final class AppliedEntryListener implements Applier.Listener {
     private final StateHashCheck states;
     private final Runnable removalShutdown;
 
-    /// @param removalShutdown run on the core thread once this member has been removed
+    /// Connects the listener to the other parts of the member.
+    ///
+    /// @param removalShutdown is run on the core thread once this member has been removed
     AppliedEntryListener(
             RaftLoop core,
             ClusterClock clusterClock,
@@ -54,7 +56,7 @@ final class AppliedEntryListener implements Applier.Listener {
 
     @Override
     public void applied(long term, long index, int ownBatches, long bytes) {
-        // First: the Raft log must know these entries before the flusher compacts them.
+        // Notify Raft first, because it must know that these entries are applied before the flusher compacts them.
         core.notifyApplied(term, index, ownBatches);
         storeFlusher.applied(index, bytes);
     }
@@ -89,7 +91,8 @@ final class AppliedEntryListener implements Applier.Listener {
 
     @Override
     public void membershipChanged() {
-        // Flushed first: the identity of a new member must be known even after a crash.
+        // Flush before other parts learn of the change, so that a new member's identity is still known after a
+        // crash.
         storeFlusher.flushThen(
                 () -> clusterMembership.membership(() -> store.get().membership()));
     }
@@ -99,7 +102,8 @@ final class AppliedEntryListener implements Applier.Listener {
         core.post(() -> states.checked(index, stateHash));
     }
 
-    /// An entry that is applied late does not concern the leader of a later term.
+    /// Starts the requested leadership transfer, unless the term has changed: an old request does
+    /// not concern a later leader.
     @Override
     public void leaderMoved(long term, long target) {
         core.post(() -> {

@@ -33,36 +33,40 @@ import jdk.jfr.FlightRecorder;
 /// Applies committed entries to the store and answers the clients that wait for them. Used on the
 /// apply thread only.
 final class Applier {
-    /// The maximum size of one publication: readers and clients wait for all of it.
+    /// The applier publishes at the latest after this many bytes, because readers and clients wait
+    /// until the changes are published.
     private static final int PUBLISH_BYTES_MAX = 4 << 20;
 
     /// Receives the events of the applier, on the apply thread.
     interface Listener {
-        /// Everything up to `index` is applied and visible.
+        /// Called when everything up to `index` is applied and visible to readers.
         ///
         /// @param ownBatches how many of this member's batches were answered since the last call
-        /// @param bytes the size of the entries since the last call
+        /// @param bytes the size of the entries that were applied since the last call
         void applied(long term, long index, int ownBatches, long bytes);
 
-        /// An entry with this time was applied, or a snapshot that ends with it.
+        /// Called with the cluster time of an applied entry, or of the last entry in an installed
+        /// snapshot.
         void timeApplied(long term, EntryTime time);
 
         void leaseGranted(Store.Lease lease, long index);
 
         void leaseRevoked(long id);
 
-        /// A command that was to end this lease has left it.
+        /// Called if a command should have ended this lease, but the lease still exists.
         void expiryPostponed(long id);
 
         void membershipChanged();
 
-        /// Writes have ended, and so has the store's maintenance.
+        /// Called when writes have paused and the store's maintenance has finished.
         void idle();
 
-        /// The members compare the hashes of their states right after this entry.
+        /// Called with this member's state hash after a check entry, at which all members compare
+        /// their hashes.
         void stateChecked(long index, long stateHash);
 
-        /// A client requested another leader than that of this term.
+        /// Called when a client has asked, in this term, that leadership move to the member
+        /// `target`.
         void leaderMoved(long term, long target);
 
         /// An operator has accepted a jump of the clocks in this term.
@@ -98,7 +102,7 @@ final class Applier {
     private long unpublishedHeldBytes;
     private int unpublished;
     private boolean isMaintenanceScheduled;
-    /// From the end of writes until the end of the maintenance that follows.
+    /// True from the moment that writes pause until the maintenance that follows has finished.
     private boolean isIdle;
 
     Applier(
@@ -140,7 +144,8 @@ final class Applier {
         }
     }
 
-    /// Applies the entries before this index that the start has not loaded.
+    /// Reads from the journal and applies any entries before this index that are still missing.
+    /// After a restart, Raft does not deliver the entries that were not loaded into memory.
     private void applyFromJournal(long beforeIndex, long committedNanos) {
         while (index + 1 < beforeIndex) {
             List<LogEntry> read = StartupRecovery.fetch(journal, index + 1, PUBLISH_BYTES_MAX);
@@ -208,7 +213,10 @@ final class Applier {
         }
     }
 
-    /// @param commands receives the decoded commands
+    /// Decodes and applies the commands of an entry, and returns their results. A skipped command
+    /// gets a failure as its result.
+    ///
+    /// @param commands an empty list, to which the decoded commands are added
     private List<CommandResult> decodeAndApply(LogEntry logEntry, CommandBatch batch, List<Command> commands) {
         monitor.entryBegins(logEntry.index(), batch);
         List<CommandResult> results;
@@ -266,7 +274,8 @@ final class Applier {
         }
     }
 
-    /// A state machine module granted or ended the lease, and it may have ended since.
+    /// Notifies the listener of a lease that a module has granted or ended. It looks at the current
+    /// state, because a granted lease may already have ended again.
     private void notifyOfLease(long id, long grantIndex) {
         Store.Lease lease = store.lease(id);
         if (lease == null) {
@@ -276,7 +285,8 @@ final class Applier {
         }
     }
 
-    /// An expiry of an earlier term removes no lease, and one that has spent its budget only some.
+    /// Notifies the listener whether a lease is really gone. An expiry command from an earlier term
+    /// removes no lease, and one that exhausts its work budget removes only some.
     private void notifyIfRevoked(long leaseId) {
         if (store.lease(leaseId) == null) {
             listener.leaseRevoked(leaseId);
@@ -321,7 +331,8 @@ final class Applier {
         batch.record(reply.index, timestamps);
     }
 
-    /// Runs the store's own maintenance, in small steps between entries.
+    /// Schedules the store's maintenance, which deletes compacted versions and copies the index. It
+    /// runs in small steps between entries.
     void startMaintenance() {
         if (!isMaintenanceScheduled) {
             isMaintenanceScheduled = true;
@@ -342,7 +353,8 @@ final class Applier {
         monitor.workEnded();
     }
 
-    /// Continues with another store at a later index; queued entries up to that index are skipped.
+    /// Continues with the store from an installed snapshot. Queued entries that the snapshot
+    /// already contains are skipped.
     void moveTo(Store other) {
         store = other;
         listener.timeApplied(

@@ -17,13 +17,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Knows which step the apply thread is at, and tells the operator about one that fails, stops the
-/// member or does not end. [#tick] runs on the core thread, and all else on the apply thread.
+/// Tracks which step the apply thread is working on. It logs advice for the operator if a step
+/// throws an exception, stops the member, or never ends. [#tick] runs on the core thread, and all
+/// other methods run on the apply thread.
 final class ApplyMonitor implements ApplySupervisor {
     private static final System.Logger LOG = System.getLogger(ApplyMonitor.class.getName());
     private static final int FRAMES_MAX = 12;
 
-    /// A pause of the whole process counts as no longer than this.
+    /// The most time that one tick adds to the duration of a step, so that a pause of the whole
+    /// process does not make the step look stuck.
     private static final long TICK_NANOS_MAX = 1_000_000_000L;
 
     private final Environment environment;
@@ -32,7 +34,8 @@ final class ApplyMonitor implements ApplySupervisor {
     private final long stuckAfterNanos;
     private final LogThrottle throttle = new LogThrottle();
 
-    /// A new object for each command and for each other piece of work; null while there is none.
+    /// Identifies what the apply thread is working on: a new object for each command or other task,
+    /// or null while it is idle.
     private final AtomicReference<@Nullable Object> work = new AtomicReference<>();
 
     private volatile @Nullable ApplyStep endOfLease;
@@ -41,7 +44,7 @@ final class ApplyMonitor implements ApplySupervisor {
     private @Nullable Throwable thrown;
     private ApplyStep thrownIn = command;
 
-    // Of the last tick.
+    // What the previous tick saw. Used on the core thread only.
     private @Nullable Object seenWork;
     private @Nullable ApplyStep seenEndOfLease;
     private long seenAtNanos;
@@ -100,7 +103,8 @@ final class ApplyMonitor implements ApplySupervisor {
         LOG.log(Level.WARNING, "event=command_skipped " + placeOf(step) + " command=" + step);
     }
 
-    /// Work begins that belongs to no command.
+    /// Notes that the apply thread starts a task that is not a command, such as publishing or
+    /// maintenance.
     void otherWorkBegins() {
         work.setRelease(new Object());
     }
@@ -111,14 +115,14 @@ final class ApplyMonitor implements ApplySupervisor {
         trail.ended();
     }
 
-    /// The entry ends with an exception, which stops the member.
+    /// Logs which step has thrown the exception that is about to stop the member.
     void halts(Throwable failure) {
         thrownIn(command, failure);
         advise("apply_halted", thrownIn, "this command stops the member");
         workEnded();
     }
 
-    /// Remembers the innermost step that an exception has left.
+    /// Remembers the step in which an exception was first seen, which is the innermost one.
     private void thrownIn(ApplyStep step, Throwable failure) {
         if (!failure.equals(thrown)) {
             thrown = failure;
@@ -146,7 +150,8 @@ final class ApplyMonitor implements ApplySupervisor {
         health.failures.incrementAndGet();
     }
 
-    /// Leaves out the messages of exceptions, which may quote keys, values or passwords.
+    /// Formats a short stack trace without the exceptions' messages, because they may contain keys,
+    /// values or passwords.
     private static String traceOf(Throwable failure) {
         String own = Arrays.stream(failure.getStackTrace())
                 .limit(FRAMES_MAX)

@@ -148,8 +148,8 @@ final class ElectionLogger {
         return Long.toString(Math.round(nanos / NANOS_PER_MILLI));
     }
 
-    /// An isolated member requests votes again and again, and so does one that is connected to some
-    /// members only.
+    /// Logs an event, and throttles it if `mayRepeat` is set. A member that is cut off from some or
+    /// all others starts elections again and again, and would fill the log.
     private void logThrottled(String kind, String event, long term, String details, boolean mayRepeat) {
         int suppressed = mayRepeat ? logThrottle.admit(kind, clock.nanoTime()) : 0;
         if (suppressed >= 0) {

@@ -5,8 +5,8 @@ import io.althing.raft.RaftMessage;
 import io.althing.raft.membership.MemberId;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Measures the round-trip times of heartbeats. The first heartbeat of a round counts, so a lost
-/// one adds to the time. May be used from any thread.
+/// Measures the round-trip times of heartbeats. The time runs from the first unanswered heartbeat
+/// of a round, so a lost heartbeat makes it longer. Thread-safe.
 final class HeartbeatRoundTrips {
     private record Sent(long round, long atNanos) {}
 

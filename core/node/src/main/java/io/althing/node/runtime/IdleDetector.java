@@ -2,14 +2,17 @@ package io.althing.node.runtime;
 
 import io.althing.node.environment.SerialScheduler;
 
-/// Reports when a member has applied many entries, and then almost none for a second. That is the time for work
-/// that makes its next start quick. It sets no timer while little is written. Used on the apply thread only.
+/// Detects when a member has applied many entries and then almost none for a second. That is a good
+/// moment for the work that makes its next start fast. While little is written, no timer is set.
+/// Used on the apply thread only.
 final class IdleDetector {
-    /// A start replays fewer bytes than these in a tenth of a second.
+    /// The amount that must be applied before a pause is reported. A start replays less than this
+    /// within a tenth of a second.
     private static final long BUSY_BYTES_MIN = 2 << 20;
 
     private static final long CHECK_NANOS = 1_000_000_000L;
-    /// Reports and renewals continue in an idle cluster.
+    /// A second with at most this many applied bytes counts as idle. It is not zero, because
+    /// periodic reports and renewals go on in an idle cluster.
     private static final long IDLE_BYTES_PER_CHECK_MAX = 16 << 10;
 
     private final SerialScheduler scheduler;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// The committed log of a running member.
+/// Implements [CommittedLog] with the journal and the store of a running member.
 final class JournalCommittedLog implements CommittedLog {
     private final long clusterId;
     private final Environment environment;
@@ -51,8 +51,8 @@ final class JournalCommittedLog implements CommittedLog {
         return clusterId;
     }
 
-    /// A leader that has applied an entry of its own term has applied everything that was committed
-    /// before.
+    /// Reports this member as leading only once it has applied an entry of its own term. Only then
+    /// has it applied everything that earlier leaders committed.
     @Override
     public LogStatus status() {
         LeaderInfo leaderInfo = core.leadership();
@@ -80,7 +80,7 @@ final class JournalCommittedLog implements CommittedLog {
     @Override
     public CompletableFuture<StoreCopy> copyStore() {
         CompletableFuture<StoreCopy> copy = new CompletableFuture<>();
-        // Flushed first, to keep the checkpoint on the apply thread short.
+        // Flush first, so that the checkpoint blocks the apply thread only briefly.
         environment.background().execute(() -> {
             StoreFlusher.flush(store.get());
             environment.apply().execute(() -> checkpoint(copy));
@@ -94,8 +94,7 @@ final class JournalCommittedLog implements CommittedLog {
         try {
             checkpoint = current.engine().checkpoint();
         } catch (RuntimeException e) {
-            // A failed backup must not stop the member; a real disk error shows with the next
-            // write.
+            // A failed backup must not stop the member. If the disk is really broken, the next write will notice.
             copy.completeExceptionally(e);
             return;
         }

@@ -1,7 +1,7 @@
 package io.althing.node.runtime;
 
-/// When the latest entries became durable in this member's journal. Written on the journal thread,
-/// read on the apply thread.
+/// Remembers when the latest entries became durable in this member's journal, for the latency
+/// metrics. Written on the journal thread, and read on the apply thread.
 final class JournalSyncTimes {
     private static final int KEPT = 64;
 

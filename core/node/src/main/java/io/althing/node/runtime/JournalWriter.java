@@ -15,8 +15,8 @@ import java.util.function.LongConsumer;
 import jdk.jfr.FlightRecorder;
 import org.jspecify.annotations.Nullable;
 
-/// Writes and syncs the journal for consensus, with one fsync for everything that has arrived
-/// meanwhile. Used on the journal thread only.
+/// Executes Raft's writes on the journal thread. All writes that arrive while the thread is busy
+/// share the next fsync.
 final class JournalWriter {
     private final Journal journal;
     private final Environment environment;
@@ -33,7 +33,10 @@ final class JournalWriter {
     private long startedNanos;
     private volatile boolean isBusy;
 
-    /// @param persisted receives the last durable sequence number, on the journal thread
+    /// Creates the writer.
+    ///
+    /// @param persisted is called on the journal thread with the sequence number of the last
+    ///     durable write
     JournalWriter(Journal journal, Environment environment, JournalSyncTimes syncs, LongConsumer persisted) {
         this.journal = journal;
         this.environment = environment;
@@ -47,9 +50,9 @@ final class JournalWriter {
         batchingQueue.put(() -> batch.forEach(this::write));
     }
 
-    /// Runs a task on the journal after everything added before is durable, and before anything
-    /// added later is written. The thread alone does not guarantee this order, as a long queue is
-    /// handled in several batches.
+    /// Runs a task on the journal thread, after all earlier writes are durable and before any later
+    /// write. Submitting the task to the executor directly would not guarantee this order, because
+    /// a long queue is handled in several batches.
     void runAfterSync(Runnable task) {
         batchingQueue.put(() -> {
             sync();
@@ -57,7 +60,8 @@ final class JournalWriter {
         });
     }
 
-    /// How long the current disk operation has taken; 0 if there is none. Any thread.
+    /// Returns how long the current disk operation has taken so far, or 0 if none is running.
+    /// Thread-safe.
     long stalledNanos() {
         return isBusy ? environment.monotonicClock().nanoTime() - startedNanos : 0;
     }

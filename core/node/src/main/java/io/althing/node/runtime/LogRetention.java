@@ -4,16 +4,18 @@ import io.althing.raft.membership.MemberId;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/// Limits the compaction of the journal, so that it keeps the entries after a snapshot that is
-/// being sent to a peer, and for some time afterwards. Without them the peer would need one
-/// snapshot after another. Entries that are not archived yet are kept too. May be used from any
-/// thread.
+/// Keeps the journal from being compacted while its entries are still needed. Thread-safe.
+///
+/// It keeps the entries after a snapshot while that snapshot is sent to a peer, and for some time
+/// afterwards. Without them, the peer would need one snapshot after another. It also keeps the
+/// entries that the backup has not yet archived.
 final class LogRetention {
-    /// If a backup is further behind than this, it starts again with a full copy: its storage is
-    /// down, and the journal must not fill the disk.
+    /// Above this size of the journal, entries are no longer kept for the backup, so that a failed
+    /// backup storage cannot fill the disk. The backup then starts again with a full backup.
     private static final long ARCHIVE_BYTES_MAX = 1L << 30;
 
-    /// A peer that has not caught up this long after its snapshot gets another one.
+    /// How long the entries are kept after a snapshot was delivered. A peer that has not caught up
+    /// by then may need another snapshot.
     private static final long AFTER_NANOS = 30_000_000_000L;
 
     private record Hold(long index, long untilNanos) {}
@@ -32,7 +34,8 @@ final class LogRetention {
         }
     }
 
-    /// The backup has the log up to this index. The last archived entry is kept for comparison.
+    /// Notes that the backup has the log up to this index. The last archived entry itself is still
+    /// kept, so that a new leader can compare it with the backup.
     synchronized void archived(long index) {
         archivedIndex = index;
     }

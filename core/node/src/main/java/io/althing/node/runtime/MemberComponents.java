@@ -55,7 +55,10 @@ final class MemberComponents {
     final MemberReplacements memberReplacements;
     final LogRetention logRetention = new LogRetention();
 
-    /// @param member for requests that the parts make themselves; not used before [#start]
+    /// Creates and connects all parts, without starting them.
+    ///
+    /// @param member the member through which the parts send their own requests. It is not used
+    ///     before [#start]
     MemberComponents(
             Member member,
             MemberOptions options,
@@ -236,7 +239,7 @@ final class MemberComponents {
 
     /// Answers all waiting requests, flushes the store, and closes store and journal.
     void stop() {
-        // Before the network, as the core may run on the network's thread.
+        // Stop the core before the network, because the core may run on the network's thread.
         SerialSchedulers.runLast(environment.core(), () -> {
             core.stop();
             periodicTasks.stop();
@@ -248,11 +251,11 @@ final class MemberComponents {
             store.flush();
             store.close();
         });
-        // Tasks that fetch entries or compact the journal.
+        // Wait for background tasks that still read or compact the journal.
         SerialSchedulers.runAndWait(environment.background(), () -> {});
         SerialSchedulers.runAndWait(journalWriter::runAfterSync, journal::close);
         SerialSchedulers.runLast(environment.journal(), () -> {});
-        // Closes the file for the next journal segment.
+        // Let the background thread close the file that it was preparing for the next journal segment.
         SerialSchedulers.runLast(environment.background(), () -> {});
     }
 
@@ -305,7 +308,8 @@ final class MemberComponents {
         @Override
         public void send(MemberId to, PeerMessage message) {
             if (message instanceof PeerMessage.Consensus(RaftMessage.VoteRequest _)) {
-                // The answer precedes the vote, so a new leader knows the clocks of a majority.
+                // Ask for the voter's clock first. Its report then arrives before its vote, so a new leader knows
+                // the clocks of a majority.
                 clockMonitor.ask(to);
             }
             environment.peerNetwork().send(to, message);

@@ -9,7 +9,9 @@ import io.althing.store.Store;
 final class MemberStatusFactory {
     private MemberStatusFactory() {}
 
-    /// @param leaderId 0 if no leader is known
+    /// Combines the status of Raft and of the store.
+    ///
+    /// @param leaderId the id of the leader; 0 if no leader is known
     static Member.MemberStatus of(MemberOptions options, Raft.RaftStatus raft, long leaderId, Store.Applied applied) {
         return new Member.MemberStatus(
                 options.clusterId(),

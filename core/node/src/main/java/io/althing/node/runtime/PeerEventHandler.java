@@ -34,7 +34,9 @@ final class PeerEventHandler implements PeerListener {
     private final WriteQueue.BatchSender batchSender;
     private final Runnable removalShutdown;
 
-    /// @param removalShutdown run on the core thread once this member has been removed
+    /// Connects the handler to the other parts of the member.
+    ///
+    /// @param removalShutdown is run on the core thread once this member has been removed
     PeerEventHandler(
             RaftLoop core,
             LeaseManager leases,
@@ -95,8 +97,8 @@ final class PeerEventHandler implements PeerListener {
         core.post(() -> resend(peer));
     }
 
-    /// Batches that were in flight when the connection broke may be lost. The leader ignores those
-    /// that it already has.
+    /// Sends the open batches again after the connection to the leader is restored, because they
+    /// may have been lost. The leader ignores those that it already has.
     private void resend(MemberId peer) {
         LeaderInfo leaderInfo = core.leadership();
         if (peer.equals(leaderInfo.leader())) {

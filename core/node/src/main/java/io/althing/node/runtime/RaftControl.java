@@ -32,6 +32,6 @@ public final class RaftControl {
         return core.status();
     }
 
-    /// No batch of writes has this number, so the result is ignored.
+    /// The proposal id for changes whose result is ignored. No batch of writes has this id.
     private static final long NO_PROPOSAL_ID = 0;
 }

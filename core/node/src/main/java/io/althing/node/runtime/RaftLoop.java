@@ -23,11 +23,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Passes all events of a member to consensus, and executes the resulting effects. Used on the core
-/// thread only, unless noted.
+/// The event loop of the core thread. It passes all events of a member to Raft, and executes the
+/// resulting effects. Used on the core thread only, unless noted.
 ///
-/// All inputs of a batch are handled before any effect is passed on, so they share one journal
-/// batch and one fsync.
+/// Journal writes and committed entries are passed on only after all queued inputs have been
+/// handled, so that many writes share one journal batch and one fsync.
 final class RaftLoop {
     /// How often request deadlines and periodic tasks are checked.
     private static final long TICK_NANOS = 100_000_000L;
@@ -48,7 +48,7 @@ final class RaftLoop {
 
         void roleChanged(LeaderInfo leaderInfo);
 
-        /// The first entry of this term is applied.
+        /// Called when the first entry of this term has been applied.
         void termApplied(long term);
 
         void configurationChanged(RaftEffect.ConfigurationChanged changed);
@@ -75,7 +75,8 @@ final class RaftLoop {
     private long nextExpiryNanos;
     private long appliedTerm;
 
-    /// Used on the apply thread only.
+    /// The highest term for which [#notifyApplied] has woken the core thread. Used on the apply
+    /// thread only.
     private long notifiedTerm;
 
     private boolean isStopped;
@@ -94,7 +95,9 @@ final class RaftLoop {
 
     private final AtomicBoolean isDeferTimerSet = new AtomicBoolean();
 
-    /// @param timestamp adds the time to a batch that this member appends as the leader
+    /// Creates the loop.
+    ///
+    /// @param timestamp writes the cluster time into a batch that this member appends as the leader
     RaftLoop(
             Raft raft,
             Environment environment,
@@ -117,22 +120,22 @@ final class RaftLoop {
                 new BatchingQueue<>("core", environment.core(), environment, Runnable::run, this::endOfBatch);
     }
 
-    /// Runs a task on the core thread. Any thread.
+    /// Runs a task on the core thread. Thread-safe.
     void post(Runnable task) {
         batchingQueue.put(task);
     }
 
-    /// Passes an input to consensus on the core thread. Any thread.
+    /// Passes an input to Raft on the core thread. Thread-safe.
     void postInput(RaftInput raftInput) {
         batchingQueue.put(() -> step(raftInput));
     }
 
-    /// Wakes the core thread to handle submitted requests. Any thread.
+    /// Wakes the core thread to handle submitted requests. Thread-safe.
     void wake() {
         batchingQueue.put(nothing);
     }
 
-    /// Wakes the core thread when deferred commands have waited long enough. Any thread.
+    /// Wakes the core thread after the delay for deferred commands. Thread-safe.
     void wakeForDeferred() {
         if (!isDeferTimerSet.get() && isDeferTimerSet.compareAndSet(false, true)) {
             environment.core().schedule(WriteQueue.DEFER_NANOS, () -> {
@@ -159,7 +162,7 @@ final class RaftLoop {
         }
     }
 
-    /// Passes a batch to consensus as the leader.
+    /// Writes the cluster time into a batch, and proposes the batch to Raft.
     void propose(RaftInput.Proposal proposal) {
         byte[] payload = timestamp.apply(proposal.payload());
         step(new RaftInput.Propose(List.of(new RaftInput.Proposal(proposal.id(), proposal.onlyInTerm(), payload))));
@@ -221,11 +224,11 @@ final class RaftLoop {
         effectHandler.roleChanged(leaderInfo);
     }
 
-    /// Everything up to `index` is applied. If requests wait, the core thread learns this at once,
-    /// otherwise with its next event, because waking it for each entry would cost more than the
-    /// work itself. Called on the apply thread.
+    /// Tells the core thread that everything up to `index` is applied. That thread is woken only
+    /// for a new term or if requests are waiting, because waking it for every entry would cost more
+    /// than the work itself. Called on the apply thread.
     void notifyApplied(long term, long index, int ownBatches) {
-        // Before the check: a request that arrives after the check finds the item in the queue.
+        // Queue the item before the check, so that a request that arrives after the check still finds it.
         batchingQueue.putWithoutWaking(() -> applied(term, index, ownBatches));
         if (term > notifiedTerm
                 || writeQueue.pendingCount() > 0
@@ -240,8 +243,8 @@ final class RaftLoop {
         boolean isNewTerm = term > appliedTerm;
         if (isNewTerm) {
             appliedTerm = term;
-            // First: the reads released below may depend on the state that a new leader sets up
-            // here.
+            // Do this first, because the reads that are released below may depend on the state that a new leader
+            // sets up here.
             effectHandler.termApplied(term);
         }
         step(new RaftInput.Applied(index));
@@ -272,7 +275,7 @@ final class RaftLoop {
             writeQueue.dispatch(leaderInfo.term(), nowNanos);
             readIndexQueue.dispatch(nowNanos);
         }
-        // After the other batches, which so come first in the log.
+        // Admit bulk writes last, so that the other batches come before them in the log.
         bulkAdmission.admit(writeQueue.isShared(nowNanos));
         if (writeQueue.hasOnlyDeferred()) {
             wakeForDeferred();
@@ -315,7 +318,7 @@ final class RaftLoop {
         wake();
     }
 
-    /// Stops for good: answers all waiting requests, and ignores all further input.
+    /// Stops the loop permanently: fails all waiting requests, and ignores all further input.
     void stop() {
         isStopped = true;
         if (timer != null) {

@@ -10,7 +10,10 @@ final class RemovalShutdown implements Runnable {
     private final long delayNanos;
     private boolean hasBegun;
 
-    /// @param delayNanos time for the response to the client that requested the removal
+    /// Creates the task without running it.
+    ///
+    /// @param delayNanos how long to wait before stopping, so that the client that requested the
+    ///     removal still gets its response
     RemovalShutdown(Environment environment, ClusterMembership clusterMembership, long delayNanos) {
         this.environment = environment;
         this.clusterMembership = clusterMembership;

@@ -125,7 +125,8 @@ public final class RunningMember implements Member, AutoCloseable {
         enqueue(List.of(command), isDeferred, List.of(reply));
     }
 
-    /// An alarm must be raised before a write that exceeds the quota, so it joins the write's request.
+    /// Submits commands to the write queue. Commands that raise or clear the quota alarm go first
+    /// in the same request, so that they are applied before the write.
     private void enqueue(List<Command> commands, boolean isDeferred, List<Consumer<Outcome<CommandResult>>> replies) {
         List<Command> all = new ArrayList<>(commands.size());
         for (Command command : commands) {
@@ -301,8 +302,8 @@ public final class RunningMember implements Member, AutoCloseable {
         DataDirectory.release(directory.lock());
     }
 
-    /// Ends like a crash, without flushing anything; a test can start a member in the directory
-    /// again.
+    /// Simulates a crash for tests: releases the data directory without flushing anything, so that
+    /// another member can be started in it.
     void crash() {
         DataDirectory.release(directory.lock());
     }

@@ -28,7 +28,7 @@ final class SnapshotManager {
     private static final long TICK_NANOS = 500_000_000L;
     private static final long RETRY_NANOS = 500_000_000L;
 
-    /// The parts of an installation that concern the rest of the member.
+    /// The steps of installing a snapshot that involve other parts of the member.
     interface Installer {
         /// Replaces the store and returns the new one. Afterwards nothing uses the old store.
         /// Called on the apply thread.
@@ -103,7 +103,8 @@ final class SnapshotManager {
         start();
     }
 
-    /// A peer needs compacted entries.
+    /// Has a snapshot sent to a peer that needs compacted entries, either by this member or by
+    /// another one. Thread-safe.
     void send(RaftEffect.SendSnapshot send) {
         environment.background().execute(() -> {
             if (isInProgress(send.to(), send.indexMin())) {
@@ -118,14 +119,14 @@ final class SnapshotManager {
         });
     }
 
-    /// A transfer in progress continues if its snapshot is recent enough, even if it was started in
-    /// an earlier term.
+    /// Returns whether a snapshot that is recent enough is already being sent to this peer. Such a
+    /// transfer continues even if it was started in an earlier term.
     private boolean isInProgress(MemberId to, long indexMin) {
         return sender.indexInProgress(to) >= Math.max(1, indexMin);
     }
 
     private void sendFromHere(MemberId to, long term, long indexMin) {
-        // Flushed first, to keep the checkpoint on the apply thread short.
+        // Flush first, so that the checkpoint blocks the apply thread only briefly.
         StoreFlusher.flush(store.get());
         environment.apply().execute(() -> checkpoint(to, term, indexMin));
     }
@@ -166,7 +167,7 @@ final class SnapshotManager {
         ended(to, index, isDelivered);
     }
 
-    /// Progress of the snapshots that other members send for this one.
+    /// Receives the progress of the snapshots that other members send on behalf of this leader.
     private final class DelegationListener implements SnapshotDelegation.Progress {
         @Override
         public void onSnapshotIndex(MemberId to, long index) {
@@ -179,8 +180,8 @@ final class SnapshotManager {
         }
     }
 
-    /// After a failure consensus sends the next snapshot at once. If a peer refuses snapshots
-    /// because it is busy, that must not happen at the speed of the network.
+    /// Reports the end of a transfer to Raft. A failure is reported with a delay, because Raft then
+    /// sends the next snapshot, and a busy peer must not be flooded with attempts.
     private void ended(MemberId to, long index, boolean isDelivered) {
         logRetention.end(to, isDelivered, now());
         RaftInput.SnapshotSent event = new RaftInput.SnapshotSent(to, index, isDelivered);
@@ -191,7 +192,7 @@ final class SnapshotManager {
         }
     }
 
-    /// A message of a transfer, from any thread.
+    /// Handles a message that belongs to a snapshot transfer. Thread-safe.
     void on(MemberId from, PeerMessage.SnapshotTransfer message) {
         if (message instanceof PeerMessage.SnapshotChunk chunk) {
             environment.metrics().snapshotTransfers.receivedBytes.add(chunk.bytes().length);
@@ -232,13 +233,12 @@ final class SnapshotManager {
         environment.metrics().snapshotTransfers.receive.observe(now() - beganAtNanos);
         staging = received;
         core.accept(new RaftInput.SnapshotReceived(point));
-        // One at a time: until consensus has accepted or ignored this snapshot, and it is
-        // installed, no other is accepted. So the installed snapshot is the one that consensus
-        // requested.
+        // Discard the snapshot if Raft ignores it. No other snapshot is accepted until then, or until this one is
+        // installed, so the installed snapshot is always the one that Raft requested.
         installer.afterPendingInputs(() -> environment.background().execute(this::discard));
     }
 
-    /// Consensus requests the installation of the snapshot at `point`.
+    /// Installs the received snapshot at `point`, as Raft has requested. Thread-safe.
     void install(SnapshotMetadata point) {
         environment.background().execute(() -> {
             EngineDirectory.Staging toInstall = staging;

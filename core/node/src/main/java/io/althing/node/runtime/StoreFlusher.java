@@ -24,7 +24,8 @@ final class StoreFlusher {
     /// needs to replay them.
     private static final long DUE_BYTES = 64L << 20;
 
-    /// If entries are large, fewer are kept, to limit the journal's size.
+    /// The approximate limit for the size of the entries that are kept for lagging members. If
+    /// entries are large, fewer are kept.
     static final long KEPT_BYTES_MAX = 512L << 20;
 
     private final Environment environment;
@@ -38,16 +39,18 @@ final class StoreFlusher {
     private final long keptBytesMax;
     private final ConcurrentSkipListMap<Long, Configuration> configurations = new ConcurrentSkipListMap<>();
 
-    /// Used on the apply thread only.
+    /// The applied index at which the last flush was started. Used on the apply thread only.
     private long flushedIndex;
 
     private long bytesSince;
 
-    /// The applied index that consensus knows. The store may have published more.
+    /// The applied index that has been reported to Raft. The store may already have published more.
     private volatile long appliedIndex;
 
     private volatile boolean isRunning;
 
+    /// Creates the flusher.
+    ///
     /// @param keptBytesMax [#KEPT_BYTES_MAX], or less in tests
     StoreFlusher(
             Environment environment,
@@ -70,18 +73,20 @@ final class StoreFlusher {
         this.flushedIndex = store.get().applied().index();
         environment.metrics().journalFileBytes.set(journal.sizeBytes());
         configurations.put(journal.start().position().index(), journal.start().configuration());
-        // Later ones may never be committed; those that are will be applied.
+        // Take only the applied configurations. Later ones may never be committed, and are added when they are
+        // applied.
         journal.configurations().stream()
                 .filter(logEntry -> logEntry.index() <= flushedIndex)
                 .forEach(logEntry -> configuration(logEntry.index(), Configuration.decode(logEntry.payload())));
     }
 
-    /// This configuration is committed and in force from `index` on.
+    /// Records a committed configuration, which is in force from the entry `index` on.
     void configuration(long index, Configuration configuration) {
         configurations.put(index, configuration);
     }
 
-    /// Called on the apply thread after each publication.
+    /// Counts applied entries, and starts a flush if one is due. Called on the apply thread after
+    /// each publication.
     void applied(long index, long bytes) {
         appliedIndex = index;
         bytesSince += bytes;
@@ -108,8 +113,9 @@ final class StoreFlusher {
         });
     }
 
-    /// Returns null if the apply thread closes the store meanwhile, because a received snapshot
-    /// replaces it or the member stops. Both make the state durable themselves.
+    /// Flushes the store, and returns the position that is now durable. Returns null if the store
+    /// was closed meanwhile, because a snapshot replaces it or the member stops. In both cases the
+    /// state is made durable anyway.
     static Store.@Nullable Applied flush(Store store) {
         try {
             return store.flush();
@@ -153,7 +159,7 @@ final class StoreFlusher {
         core.accept(new RaftInput.Compacted(point));
     }
 
-    /// A snapshot replaced everything up to `point`.
+    /// Resets the recorded configurations after a snapshot has replaced the log up to `point`.
     void restartedAt(SnapshotMetadata point) {
         configurations.clear();
         configurations.put(point.position().index(), point.configuration());

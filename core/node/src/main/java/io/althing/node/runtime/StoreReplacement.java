@@ -69,7 +69,8 @@ final class StoreReplacement implements SnapshotManager.Installer {
     @Override
     public void restarted(SnapshotMetadata point) {
         storeFlusher.restartedAt(point);
-        // Reads may wait for this very index, and there may be no later entry.
+        // Report the snapshot as applied, because reads may wait for exactly this index, and no later entry may
+        // follow.
         core.post(() -> core.applied(point.position().term(), point.position().index(), 0));
     }
 }

@@ -1,7 +1,7 @@
 package io.althing.node.snapshot;
 
-/// Limits the bytes sent per second, evenly: after each chunk the sender waits for the time that
-/// the chunk may take. Used on one thread only.
+/// Limits the bandwidth of snapshot transfers. After each chunk, the sender waits as long as that
+/// chunk would take at the allowed rate. Not thread-safe.
 final class BandwidthLimit {
     private static final int CHUNK_BYTES_MAX = 512 << 10;
     private static final int CHUNK_BYTES_MIN = 4 << 10;
@@ -11,12 +11,14 @@ final class BandwidthLimit {
     private long freeAtNanos;
     private boolean isStarted;
 
-    /// @param bytesPerSecond 0 for no limit
+    /// Creates a limit.
+    ///
+    /// @param bytesPerSecond the allowed rate; 0 for no limit
     BandwidthLimit(long bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /// The size of a chunk: small enough for a receiver to get several per second.
+    /// Returns the size for chunks, which is small enough that several can be sent per second.
     int chunkBytes() {
         return bytesPerSecond == 0
                 ? CHUNK_BYTES_MAX

@@ -59,8 +59,8 @@ final class OutgoingSnapshot {
         if (file == checkpoint.files().size()) {
             return end();
         }
-        // Only one chunk until the peer has responded: if the begin message was lost, the peer
-        // rejects all chunks.
+        // Send only one chunk until the peer has responded. If the begin message was lost, the peer rejects all
+        // chunks.
         int window = isAcknowledged() ? WINDOW_CHUNKS : 1;
         return unacknowledged.size() < window ? nextPart() : null;
     }
@@ -97,7 +97,7 @@ final class OutgoingSnapshot {
         return new PeerMessage.SnapshotEnd(id, whole);
     }
 
-    /// The peer has received everything up to this sequence number.
+    /// Records that the peer has received all chunks up to this sequence number.
     void acknowledge(long upTo) {
         acknowledged = Math.max(acknowledged, upTo);
         while (!unacknowledged.isEmpty() && unacknowledged.getFirst().sequence <= upTo) {
@@ -110,7 +110,7 @@ final class OutgoingSnapshot {
         return acknowledged > 0;
     }
 
-    /// Sends everything again that is not acknowledged.
+    /// Makes [#next] return all unacknowledged messages again.
     void resend() {
         resentSequence = acknowledged;
         isEndSent = false;

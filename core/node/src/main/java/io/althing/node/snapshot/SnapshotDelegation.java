@@ -9,13 +9,13 @@ import java.util.TreeMap;
 /// The leader can delegate the sending of a snapshot to another member, which reports its progress.
 /// This class implements both sides. Used on one thread only.
 public final class SnapshotDelegation {
-    /// A sender reports its progress every half second; after this time without a report it has
-    /// failed.
+    /// A delegated transfer counts as failed after this time without a report. Its sender normally
+    /// reports every half second.
     private static final long SILENT_NANOS = 5_000_000_000L;
 
     /// Receives the progress of delegated transfers.
     public interface Progress {
-        /// The snapshot that is being sent has this index.
+        /// Called when the log index of the snapshot that is being sent to `to` becomes known.
         void onSnapshotIndex(MemberId to, long index);
 
         /// Called once per delegated transfer.
@@ -50,7 +50,8 @@ public final class SnapshotDelegation {
         this.progress = progress;
     }
 
-    /// Delegates the transfer of a snapshot to `to`, unless one is in progress.
+    /// Asks the member `sender` to send a snapshot to `to`, unless a delegated transfer to that
+    /// peer is in progress.
     public void delegate(MemberId to, MemberId sender, long term, long indexMin, long nowNanos) {
         if (delegated.containsKey(to)) {
             return;
@@ -59,7 +60,7 @@ public final class SnapshotDelegation {
         messageSender.send(sender, new PeerMessage.SnapshotRequest(lastId, to, term, indexMin));
     }
 
-    /// A report about a delegated transfer.
+    /// On the leader, handles a progress report from the member that sends a delegated snapshot.
     public void onProgress(MemberId from, PeerMessage.SnapshotProgress report, long nowNanos) {
         DelegatedTransfer request = delegated.get(report.to());
         if (request == null || request.id != report.requestId() || !request.sender.equals(from)) {
@@ -77,7 +78,8 @@ public final class SnapshotDelegation {
         }
     }
 
-    /// This member is requested to send a snapshot to `request.to()`.
+    /// Records that the leader `by` has asked this member to send a snapshot, and confirms the
+    /// request.
     public void accept(MemberId by, PeerMessage.SnapshotRequest request) {
         accepted.put(request.to(), new AcceptedTransfer(request.requestId(), by));
         reportProgress(request.to(), 0, SnapshotStatus.UNDER_WAY);

@@ -3,7 +3,7 @@ package io.althing.node.snapshot;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/// The checksum over a whole transfer.
+/// Creates the SHA-256 digest with which a whole snapshot transfer is verified.
 final class SnapshotDigest {
     private SnapshotDigest() {}
 

@@ -18,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotReceiver {
     private static final System.Logger LOG = System.getLogger(SnapshotReceiver.class.getName());
 
-    /// Longer than a sender tries, so that its messages are still expected.
+    /// A transfer without progress is abandoned after this time. It is longer than the time for
+    /// which a sender keeps trying.
     private static final long STALLED_NANOS = 70_000_000_000L;
 
-    /// While a transfer makes progress, no other member may replace it: a new leader does not know
-    /// of it, and would start again when it is almost complete.
+    /// A transfer that has made progress within this time cannot be replaced by one from another
+    /// member. Otherwise a new leader, which does not know of it, would restart an almost complete
+    /// transfer.
     private static final long ACTIVE_NANOS = 3_000_000_000L;
 
     /// Called with each complete snapshot. The listener then owns the staging directory.
@@ -121,7 +123,8 @@ public final class SnapshotReceiver {
                 && nowNanos - current.progressAtNanos < ACTIVE_NANOS;
     }
 
-    /// All files of a snapshot are in one directory: a name with a path is an attack.
+    /// Returns whether all file names are plain names. All files of a snapshot are in one
+    /// directory, so a name with a path would be an attack.
     private static boolean areNamesSafe(List<FileInfo> files) {
         return files.stream()
                 .map(FileInfo::name)
@@ -136,7 +139,8 @@ public final class SnapshotReceiver {
         return isCurrent ? current : null;
     }
 
-    /// A chunk after a lost one is ignored: the sender repeats both.
+    /// Writes and acknowledges a chunk. A chunk that follows a lost one is ignored, because the
+    /// sender will repeat both.
     public void chunk(MemberId from, PeerMessage.SnapshotChunk chunk, long nowNanos) {
         Transfer current = current(from, chunk.transferId());
         if (current == null || !current.holds(chunk)) {
@@ -195,14 +199,15 @@ public final class SnapshotReceiver {
         messageSender.send(to, SnapshotSender.rejected(transferId));
     }
 
-    /// The sender may reconnect and continue. Until then, another member may start a transfer.
+    /// Keeps the transfer of a disconnected sender, which may reconnect and continue. Until then,
+    /// another member may replace the transfer.
     public void onDisconnected(MemberId peer) {
         if (transfer != null && transfer.from.equals(peer)) {
             transfer.isDisconnected = true;
         }
     }
 
-    /// Ends a transfer without progress.
+    /// Abandons the current transfer if it has made no progress for too long.
     public void tick(long nowNanos) {
         if (transfer != null && nowNanos - transfer.progressAtNanos >= STALLED_NANOS) {
             abandon();

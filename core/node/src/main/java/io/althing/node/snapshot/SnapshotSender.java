@@ -32,7 +32,9 @@ public final class SnapshotSender {
 
     /// Called once per transfer, unless another transfer has replaced it.
     public interface Finished {
-        /// @param index the index of the snapshot
+        /// Reports the end of a transfer.
+        ///
+        /// @param index the log index of the snapshot
         void finished(MemberId to, long index, boolean isDelivered);
     }
 
@@ -61,10 +63,12 @@ public final class SnapshotSender {
 
     private @Nullable MemberId lastServed;
 
-    /// @param scheduler runs the tasks of this object
-    /// @param firstId must differ from the ids before a restart, so that a receiver does not
-    ///     confuse transfers
-    /// @param bytesPerSecond for all receivers together; 0 for no limit
+    /// Creates a sender without transfers.
+    ///
+    /// @param scheduler the scheduler on whose thread this object is used
+    /// @param firstId the start of the transfer ids. It must differ from the ids before a restart,
+    ///     so that a receiver does not confuse transfers
+    /// @param bytesPerSecond the bandwidth for all receivers together; 0 for no limit
     public SnapshotSender(
             MonotonicClock clock,
             SerialScheduler scheduler,
@@ -100,8 +104,8 @@ public final class SnapshotSender {
         return transfer == null ? 0 : transfer.copy.point.position().index();
     }
 
-    /// Sends one message to each peer in turn, until all peers have to acknowledge or the bandwidth
-    /// limit requires a pause.
+    /// Sends one message to each peer in turn, until every transfer waits for an acknowledgement or
+    /// the bandwidth limit requires a pause.
     private void sendAll() {
         boolean isAnySent = true;
         while (isAnySent && !mustWait()) {

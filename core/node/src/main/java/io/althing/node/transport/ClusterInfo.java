@@ -31,7 +31,9 @@ public record ClusterInfo(long clusterId, List<ListedMember> members) {
         members = List.copyOf(members);
     }
 
-    /// @param hasStarted whether the member has started before, and so has a data directory
+    /// One member of the cluster.
+    ///
+    /// @param hasStarted whether the member has started before, and so has a known data directory
     public record ListedMember(MemberId id, boolean hasStarted, List<String> peerUrls) {
         public ListedMember {
             peerUrls = List.copyOf(peerUrls);
@@ -90,9 +92,11 @@ public record ClusterInfo(long clusterId, List<ListedMember> members) {
         return withHead(REFUSED + reason.replace('\n', ' '));
     }
 
+    /// Parses a response.
+    ///
     /// @param text the text after the checksum
-    /// @throws IOException if it is a refusal
-    /// @throws IllegalArgumentException if it is not a valid response
+    /// @throws IOException if the response is a refusal
+    /// @throws IllegalArgumentException if the text is not a valid response
     static ClusterInfo decode(String text) throws IOException {
         if (text.startsWith(REFUSED)) {
             throw new IOException(text.substring(REFUSED.length()));

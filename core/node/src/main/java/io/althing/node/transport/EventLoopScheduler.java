@@ -51,7 +51,8 @@ final class EventLoopScheduler implements SerialScheduler {
         };
     }
 
-    /// The loop goes on: connections need it until the network is closed.
+    /// Stops running this scheduler's tasks. The event loop itself continues, because the
+    /// connections need it until the network is closed.
     @Override
     public void close() {
         isClosed = true;

@@ -10,10 +10,12 @@ import java.nio.ByteOrder;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/// The format of messages on a connection. A frame is: the length of the rest after the first eight
-/// bytes (4 bytes), its complement (4), the CRC32C of the message (4), and the message. Without the
-/// complement, a flipped bit in the length could make a reader wait for megabytes that never come,
-/// and swallow all later messages.
+/// Encodes and decodes the frames that carry messages between members.
+///
+/// A frame consists of a length (4 bytes), the bitwise complement of that length (4), the CRC32C of
+/// the message (4), and the message. The length covers the checksum and the message. Without the
+/// complement, a flipped bit in the length could make the reader wait for megabytes, and swallow
+/// all later messages.
 public final class FrameCodec {
     /// Larger frames are refused before anything is allocated for them.
     private static final int FRAME_BYTES_MAX = 64 << 20;

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// checksum: a flipped bit could otherwise make a member act under another id, or be refused for
 /// good.
 public record HandshakeRequest(long clusterId, long from, long to, UUID directory, boolean isBulk, List<String> urls) {
-    /// Raised when members of two builds would apply one log differently, and no feature level prevents it.
+    /// The version of the peer protocol. Raise it if two builds would apply the same log
+    /// differently and no feature level prevents that, so that they refuse to connect.
     static final int VERSION = 6;
 
     /// The size of the fields before the URLs.
@@ -35,7 +36,7 @@ public record HandshakeRequest(long clusterId, long from, long to, UUID director
         out.writeLong(directory.getMostSignificantBits()).writeLong(directory.getLeastSignificantBits());
         out.writeBoolean(isBulk);
         byte[] text = String.join(" ", urls).getBytes(StandardCharsets.UTF_8);
-        // Too many URLs are left out; members that know this one do not need them.
+        // Omit the URLs if they are too long. Members that already know this member do not need them.
         int urlsLength = text.length <= URLS_BYTES_MAX ? text.length : 0;
         out.writeShort(urlsLength).writeBytes(text, 0, urlsLength);
         out.writeInt(FrameCodec.checksum(out, start, out.writerIndex() - start));
@@ -78,7 +79,8 @@ public record HandshakeRequest(long clusterId, long from, long to, UUID director
         return text.isEmpty() ? handshakeRequest : handshakeRequest.withUrls(List.of(text.split(" ", -1)));
     }
 
-    /// The version of a request that may be incomplete; -1 if the version has not arrived.
+    /// Reads the version from a request that may be incomplete, without consuming it. Returns -1 if
+    /// the version has not arrived yet.
     static int version(ByteBuf in) {
         int at = in.readerIndex() + Long.BYTES;
         return in.readableBytes() < Long.BYTES + Integer.BYTES ? -1 : in.getInt(at);

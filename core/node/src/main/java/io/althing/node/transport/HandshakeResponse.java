@@ -15,9 +15,8 @@ final class HandshakeResponse {
         return out.writeByte(code).writeByte(~code);
     }
 
-    /// @param first the first byte
-    /// @param second the second byte
-    /// @return the code, or -1 if the bytes do not match
+    /// Decodes the two bytes of a response. Returns the code, or -1 if the second byte is not the
+    /// complement of the first.
     static int decode(int first, int second) {
         return (first ^ second) == 0xff ? first : -1;
     }

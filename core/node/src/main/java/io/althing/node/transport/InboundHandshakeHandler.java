@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// then frames are accepted. Also answers a [MemberInfoRequest], a [ReplacementRequest], and
 /// requests for a [ClusterInfo]. Invalid data closes the connection.
 final class InboundHandshakeHandler extends ByteToMessageDecoder {
-    /// The request of the member at the other end of an accepted connection.
+    /// The channel attribute that holds the handshake of the member at the other end of an accepted
+    /// connection.
     static final AttributeKey<HandshakeRequest> FROM = AttributeKey.valueOf(InboundHandshakeHandler.class, "from");
 
     private static final long TIMEOUT_SECONDS = 5;
@@ -59,7 +60,7 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
         if (version < 0) {
             return;
         }
-        // Another version may have other fields.
+        // Do not decode a request of another version, because it may have other fields.
         HandshakeRequest handshakeRequest = version == HandshakeRequest.VERSION ? HandshakeRequest.decode(in) : null;
         if (handshakeRequest == null && version == HandshakeRequest.VERSION) {
             return;
@@ -111,7 +112,8 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
         }
     }
 
-    /// The text is created on a separate thread, as this one also handles heartbeats.
+    /// Answers a [MemberInfoRequest]. The text is created on a separate thread, because the network
+    /// thread also handles heartbeats.
     private void sendMemberInfo(ChannelHandlerContext context, @Nullable MemberInfoRequest request) {
         if (request == null || request.clusterId() != network.identity().clusterId()) {
             Channels.close(context);
@@ -124,7 +126,8 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
                         .addListener(ChannelFutureListener.CLOSE));
     }
 
-    /// The response is sent from another thread, after the command is applied.
+    /// Passes a [ReplacementRequest] to the member. The response is sent later, after the
+    /// replacement has been applied or refused.
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     private void requestReplacement(ChannelHandlerContext context, ReplacementRequest request) {
         PeerListener events = network.events();
@@ -142,7 +145,9 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
                 refusal -> context.executor().execute(() -> answer(context, refusal)));
     }
 
-    /// @param refusal empty for success
+    /// Sends the [ClusterInfo] or a refusal, and closes the connection.
+    ///
+    /// @param refusal the reason for a refusal; empty on success
     private void answer(ChannelHandlerContext context, String refusal) {
         byte[] answer = refusal.isEmpty()
                 ? ClusterInfo.of(network.identity().clusterId(), network.knownPeers())
@@ -159,7 +164,8 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
     }
 
     private @Nullable HandshakeRefusal check(ChannelHandlerContext context, HandshakeRequest handshakeRequest) {
-        // Before the known peers are read: a later change of them then finds this connection.
+        // Set this before reading the known peers, so that a concurrent change of them finds this connection and
+        // can close it.
         context.channel().attr(FROM).set(handshakeRequest);
         HandshakeRefusal refusal = refusal(handshakeRequest);
         PeerListener events = network.events();
@@ -193,8 +199,8 @@ final class InboundHandshakeHandler extends ByteToMessageDecoder {
                 : null;
     }
 
-    /// A member that joined while this one was down is unknown here, and may already lead. It must
-    /// have valid URLs, so that this member can connect to it.
+    /// Returns whether an unknown member has sent valid peer URLs. It may have joined while this
+    /// member was down, and may even be the leader, so this member must be able to connect to it.
     private static boolean areAddresses(List<String> urls) {
         try {
             urls.forEach(Peer.Endpoint::of);

@@ -28,7 +28,7 @@ final class InboundMessageHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.log(System.Logger.Level.DEBUG, "event=peer_connection_closed peer={0} reason=\"{1}\"", peerName, cause);
-        // The rest of a damaged frame fails once more when the connection closes.
+        // Report only the first failure: the rest of a damaged frame fails again when the connection closes.
         if (context.channel().isOpen()) {
             failed.run();
             Channels.close(context);

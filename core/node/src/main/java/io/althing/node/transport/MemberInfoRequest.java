@@ -50,8 +50,9 @@ public record MemberInfoRequest(long clusterId, Topic topic) {
         out.writeLong(MAGIC).writeLong(clusterId).writeLong(topic.code);
     }
 
+    /// Decodes a request. Returns null if this version does not know its topic.
+    ///
     /// @param in the bytes after the magic number
-    /// @return null for a topic that this version does not know
     static @Nullable MemberInfoRequest decode(ByteBuf in) {
         long clusterId = in.readLong();
         Topic topic = Topic.of(in.readLong());

@@ -22,11 +22,13 @@ import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
-/// Netty's classes for TCP and Unix sockets; the epoll versions where the system supports them.
+/// Selects Netty's channel classes for TCP and Unix sockets. It prefers the epoll versions if the
+/// system supports them.
 public final class NettyChannels {
     private NettyChannels() {}
 
-    /// For event loops that use the channels below.
+    /// Returns the I/O handler that an event loop needs for the channel types that this class
+    /// selects.
     public static IoHandlerFactory ioHandlerFactory() {
         return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
@@ -45,10 +47,8 @@ public final class NettyChannels {
         return Epoll.isAvailable() ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class;
     }
 
-    /// Returns the address that those channels listen on or connect to. Resolves host names, which
-    /// may take seconds.
-    ///
-    /// @param address of a [io.althing.node.environment.Peer.Endpoint]
+    /// Converts the address of a [io.althing.node.environment.Peer.Endpoint] into one that Netty
+    /// can listen on or connect to. This resolves host names, which may take seconds.
     public static SocketAddress resolve(SocketAddress address) throws UnknownHostException {
         return switch (address) {
             case InetSocketAddress tcp ->

@@ -184,7 +184,7 @@ public final class NettyPeerNetwork implements PeerNetwork {
                 drop(id);
             }
         });
-        // A member that is refused from now on connects again and gets the reason.
+        // Close the connections of members that are now refused. They reconnect, and then learn the reason.
         for (Channel channel : inbound) {
             HandshakeRequest request =
                     channel.attr(InboundHandshakeHandler.FROM).get();
@@ -245,8 +245,8 @@ public final class NettyPeerNetwork implements PeerNetwork {
     public record ConnectionState(
             MemberId peer, String type, boolean isConnected, int queuedMessages, long unsentBytes) {}
 
-    /// The state of all connections, including those that are not established. A connection for
-    /// snapshots exists from the first one on.
+    /// Returns the state of all connections, including those that are not established. A peer's
+    /// connection for snapshots is listed only after the first snapshot for that peer.
     public List<ConnectionState> connectionStates() {
         return connections.values().stream()
                 .flatMap(each -> Stream.of(state(each, each.control, "control"), state(each, each.bulk, "bulk"))
@@ -282,7 +282,8 @@ public final class NettyPeerNetwork implements PeerNetwork {
         return identity;
     }
 
-    /// Sets the source of responses to [MemberInfoRequest]s; called on any thread.
+    /// Sets the function that produces the responses to [MemberInfoRequest]s. The function may be
+    /// called on any thread.
     public void memberInfoSource(Function<MemberInfoRequest.Topic, String> ofThisMember) {
         memberInfoSource = ofThisMember;
     }
@@ -324,8 +325,8 @@ public final class NettyPeerNetwork implements PeerNetwork {
         return loops;
     }
 
-    /// Returns a delay between half of `nanos` and all of it, so that members do not reconnect in
-    /// step.
+    /// Returns a random delay between `nanos / 2` and `nanos`, so that members do not all reconnect
+    /// at the same moment.
     long jitter(long nanos) {
         synchronized (random) {
             return nanos / 2 + random.nextLong(nanos / 2 + 1);

@@ -63,7 +63,7 @@ final class PeerConnection {
     private volatile @Nullable ScheduledFuture<?> nextAttempt;
     private volatile boolean isClosed;
 
-    /// Whether the connection is open, or will be as soon as the peer accepts it.
+    /// Whether this connection should be kept open. It becomes true with the first call of [#open].
     private final AtomicBoolean isNeeded = new AtomicBoolean();
 
     PeerConnection(NettyPeerNetwork network, Peer peer, boolean isBulk) {
@@ -73,7 +73,7 @@ final class PeerConnection {
         this.peerTraffic = network.traffic(peer.id());
     }
 
-    /// Connects, and from then on after each failure.
+    /// Starts to connect. From then on, the connection is reopened after each failure.
     void open() {
         isNeeded.set(true);
         if (isClosed || network.loops().isShuttingDown()) {
@@ -91,7 +91,7 @@ final class PeerConnection {
             retry();
             return;
         }
-        // Not on the event loop: resolving a name may take seconds, and consensus runs there.
+        // Resolve the name on another thread: that may take seconds, and Raft runs on the event loop.
         Thread.ofVirtual().name("resolve").start(() -> {
             try {
                 SocketAddress address = NettyChannels.resolve(endpoint.address());
@@ -102,7 +102,8 @@ final class PeerConnection {
         });
     }
 
-    /// On another thread, the event loop could end between a task's check and its use of the loop.
+    /// Runs a task on the event loop, unless that has stopped. On any other thread, the loop could
+    /// stop between the task's check and its use of the loop.
     private void onEventLoop(Runnable task) {
         try {
             network.loops().execute(task);
@@ -157,7 +158,8 @@ final class PeerConnection {
         retry();
     }
 
-    /// Checks the system's message, as the exception types also stand for a broken network path.
+    /// Returns whether the peer's machine has actively refused the connection. It checks the
+    /// message, because the same exception type is also used for a broken network path.
     private static boolean isConnectionRefused(Throwable cause) {
         return cause instanceof ConnectException
                 && String.valueOf(cause.getMessage()).contains("refused");
@@ -174,13 +176,13 @@ final class PeerConnection {
         if (scheduled.isCancelled()) {
             isClosed = true;
         }
-        // Set only now: an attempt that was cancelled to reconnect sooner must not be taken for the
-        // shutdown.
+        // Publish the attempt only after the check above, so that a cancellation by `reconnectNow` is not mistaken
+        // for the shutdown.
         nextAttempt = scheduled;
     }
 
-    /// The next connection may be minutes away. By then the sender has given up the transfer that
-    /// these messages begin.
+    /// Drops the queued messages after a failure. The next connection may be minutes away, and by
+    /// then the sender has given up the transfer that these messages belong to.
     private void dropQueued() {
         for (PeerMessage message = queue.poll(); message != null; message = queue.poll()) {
             queued.decrementAndGet();
@@ -196,8 +198,9 @@ final class PeerConnection {
         }
     }
 
-    /// Queues a message for the connection; drops it if there is none or too much is queued. The
-    /// first bulk transfer opens the connection for it, and waits for the first attempt.
+    /// Queues a message. It is dropped if the connection is down or the queue is full. The
+    /// connection for snapshots is opened by its first message, and queues messages during its
+    /// first attempt.
     void send(PeerMessage message) {
         if (isBulk && !isNeeded.get() && isNeeded.compareAndSet(false, true)) {
             open();
@@ -218,12 +221,12 @@ final class PeerConnection {
             try {
                 channel.eventLoop().execute(flush);
             } catch (RejectedExecutionException e) {
-                // The member stops, and this thread had found the connection before it was closed.
+                // The member is stopping, and this thread saw the connection just before it was closed.
             }
         }
     }
 
-    /// On the event loop: one flush for all queued messages.
+    /// Writes all queued messages with one flush. Runs on the event loop.
     private void flush() {
         isFlushScheduled.set(false);
         Channel channel = ready;
@@ -254,7 +257,8 @@ final class PeerConnection {
         }
     }
 
-    /// False for a connection for bulk transfers before the first one.
+    /// Returns whether this connection is in use. A connection for snapshots is not, until the
+    /// first snapshot is sent.
     boolean isNeeded() {
         return isNeeded.get();
     }
@@ -288,7 +292,7 @@ final class PeerConnection {
     private final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         private boolean isAccepted;
 
-        /// The first byte of the response until the second one has arrived; else -1.
+        /// The first byte of the two-byte response; -1 until it has arrived.
         private int first = -1;
 
         @Override
@@ -318,7 +322,7 @@ final class PeerConnection {
             }
             int code = HandshakeResponse.decode(first, next);
             if (code < 0) {
-                // Damaged in transit: tries again.
+                // The response was damaged in transit. Closing the connection causes a new attempt.
                 Channels.close(context);
                 return;
             }

@@ -34,22 +34,32 @@ public final class PeerQueryClient implements AutoCloseable {
             1, new DefaultThreadFactory("join", true), NettyChannels.ioHandlerFactory());
     private final @Nullable PeerTls tls;
 
-    /// @param tls required for encrypted endpoints
+    /// Creates a client with its own network thread.
+    ///
+    /// @param tls required if any endpoint is encrypted
     public PeerQueryClient(@Nullable PeerTls tls) {
         this.tls = tls;
     }
 
+    /// Asks the member at an endpoint for its cluster's id and members.
+    ///
     /// @throws IOException if no member responds in time
     public ClusterInfo ask(Peer.Endpoint where, Duration timeout) throws IOException {
         return clusterInfo(where, request -> request.writeLong(ClusterInfo.MAGIC), timeout);
     }
 
-    /// @throws IOException if no member responds in time, or it refuses; the message says reason
+    /// Asks the member at an endpoint to replace a damaged member, and returns the members
+    /// including the new one.
+    ///
+    /// @throws IOException if no member responds in time, or if it refuses; the message gives the
+    ///     reason
     public ClusterInfo ask(Peer.Endpoint where, ReplacementRequest request, Duration timeout) throws IOException {
         return clusterInfo(where, request::encode, timeout);
     }
 
-    /// @return the requested text
+    /// Asks the member at an endpoint for information about itself, and returns the text of its
+    /// response.
+    ///
     /// @throws IOException if the member does not respond in time, or does not support the request
     public String ask(Peer.Endpoint where, MemberInfoRequest request, Duration timeout) throws IOException {
         return text(where, request::encode, timeout);
@@ -105,8 +115,8 @@ public final class PeerQueryClient implements AutoCloseable {
         }
     }
 
-    /// The thread ends after a short quiet period; a slow TLS handshake may still be computed on
-    /// another thread.
+    /// Stops the client's thread after a short quiet period, because a slow TLS handshake may still
+    /// be running on another thread.
     @Override
     public void close() {
         Channels.logFailure(loop.shutdownGracefully());

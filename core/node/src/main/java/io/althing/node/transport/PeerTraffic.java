@@ -20,7 +20,8 @@ public final class PeerTraffic {
     /// Connections to the peer that were established.
     public final LongAdder connected = new LongAdder();
 
-    /// Times that the peer was no longer connected.
+    /// The number of established connections to the peer that were lost, not counting the
+    /// connection for snapshots.
     public final LongAdder disconnected = new LongAdder();
 
     public final LongAdder unsentHeartbeats = new LongAdder();

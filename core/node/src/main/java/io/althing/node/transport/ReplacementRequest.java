@@ -4,11 +4,12 @@ import io.althing.raft.membership.MemberId;
 import io.netty.buffer.ByteBuf;
 import java.util.UUID;
 
-/// A member with damaged files requests that a new member replaces it. The response is a
+/// The request of a member with damaged files to be replaced by a new member. The response is a
 /// [ClusterInfo] that contains the new member.
 ///
-/// The request is 40 bytes on a separate connection, big-endian: a magic number, the cluster, the
-/// member, and the id of its data directory, which only that member knows.
+/// The request is 40 bytes on a separate connection, big-endian: a magic number, the cluster id,
+/// the member id, and the id of the member's data directory, which must match the one that the
+/// cluster knows.
 ///
 /// @param lost the member with damaged files
 public record ReplacementRequest(long clusterId, MemberId lost, UUID directory) {
@@ -23,6 +24,8 @@ public record ReplacementRequest(long clusterId, MemberId lost, UUID directory) 
                 .writeLong(directory.getLeastSignificantBits());
     }
 
+    /// Decodes a request.
+    ///
     /// @param in the bytes after the magic number
     static ReplacementRequest decode(ByteBuf in) {
         return new ReplacementRequest(
