@@ -33,7 +33,8 @@ import io.grpc.BindableService;
 import java.io.IOException;
 import java.util.List;
 
-/// The service registry, with health checks and the copies of other data centres.
+/// The feature that provides the service registry, with health checks and copies of the registries
+/// of other data centres.
 public final class RegistryFeature implements Feature {
     private static final ProtocolSetting<TargetNetworks> HEALTH_CHECK_NETWORKS = new ProtocolSetting<>(
             "health-check-networks",
@@ -87,14 +88,14 @@ public final class RegistryFeature implements Feature {
         context.provide(CheckProbes.class, runner::run);
         var checks = new CheckMetrics();
         context.provide(CheckMetrics.class, checks);
-        // Its controller looks for it before a protocol has started.
+        // Create it now, because its controller looks it up before any protocol has started.
         NodeRegistration.of(context);
         long startedMillis = System.currentTimeMillis();
         var services = new ServicesService(context, revision -> ageMillis(context, startedMillis, revision));
         return new Running(context, checks, services);
     }
 
-    /// Returns how old a revision is at least.
+    /// Returns a lower bound for the age of a revision, in milliseconds.
     private static long ageMillis(ProtocolContext context, long startedMillis, long revision) {
         long now = System.currentTimeMillis();
         long seen = context.revisionTimes().firstSeenMillis(revision, now);
@@ -103,7 +104,6 @@ public final class RegistryFeature implements Feature {
 
     private record Running(ProtocolContext context, CheckMetrics checks, ServicesService services)
             implements RunningFeature {
-        /// Subscriptions change nothing, but operators want to know their clients' addresses.
         @Override
         public List<BindableService> nativeServices() {
             return List.of(services, new DatacentersService(context));

@@ -8,8 +8,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Services that this member offers itself, such as Seata's coordinator. A protocol can answer with them
-/// while no instance is registered under their name, which needs no write. Any thread.
+/// The services that this member provides itself, such as Seata's coordinator. While no instance is
+/// registered under such a name, a protocol can answer with this member's address, without writing
+/// to the registry. Thread-safe.
 public final class OwnServices {
     private final Map<String, Supplier<Optional<InetSocketAddress>>> addresses = new ConcurrentHashMap<>();
 
@@ -17,12 +18,16 @@ public final class OwnServices {
         return context.shared(OwnServices.class, _ -> new OwnServices());
     }
 
-    /// @param address returns where clients reach the service; empty while it does not listen
+    /// Announces that this member provides a service.
+    ///
+    /// @param address returns the address at which clients reach the service; empty while the
+    ///     service is not listening
     public void offer(String name, Supplier<Optional<InetSocketAddress>> address) {
         addresses.put(name, address);
     }
 
-    /// Returns null if this member has no such service.
+    /// Returns the address of this member's service with this name, or null if there is no such
+    /// service or it is not listening.
     public @Nullable InetSocketAddress address(String name) {
         return addresses.getOrDefault(name, Optional::empty).get().orElse(null);
     }

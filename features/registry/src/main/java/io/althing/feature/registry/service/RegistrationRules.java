@@ -21,15 +21,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// What the registration of an instance needs besides the permission for its service, which apply checks.
-/// The member that receives it checks these rules, because only it knows which agent has passed it on.
+/// Checks the additional permissions that registering an instance needs. The state machine itself
+/// checks only the permission for the service. The member that receives the request checks the
+/// others, because only that member knows which agent has forwarded it.
 public final class RegistrationRules {
-    /// The label that keeps the fields of Consul's service mesh as JSON. Clients of all protocols can set it.
+    /// The label that stores the fields of Consul's service mesh as JSON. Clients of all protocols
+    /// can set it.
     public static final String CONSUL_LABEL = "consul.fields";
 
     private RegistrationRules() {}
 
-    /// Returns the fields in [#CONSUL_LABEL]; none if it is no JSON object.
+    /// Parses the instance's [#CONSUL_LABEL]. Returns an empty object if the label is missing or is
+    /// not a JSON object.
     public static JsonObject consulFields(Instance instance) {
         String text = instance.labels().get(CONSUL_LABEL);
         try {
@@ -41,7 +44,8 @@ public final class RegistrationRules {
         }
     }
 
-    /// Returns the service whose connections an instance accepts as a proxy; empty for none.
+    /// Returns the service for which the instance is a proxy, or the empty string if it is not a
+    /// proxy.
     public static String destination(Instance instance) {
         return consulFields(instance).get("Proxy") instanceof JsonObject proxy
                         && proxy.get("DestinationServiceName") instanceof JsonPrimitive name
@@ -49,8 +53,9 @@ public final class RegistrationRules {
                 : "";
     }
 
-    /// Returns the keys that the caller must be allowed to write because the instance is a proxy. Clients
-    /// find it by its destination in any case.
+    /// Returns the keys that the caller must be allowed to write because the instance is a proxy
+    /// for another service. They include the lower-case name of that service, because clients look
+    /// up proxies without regard to case.
     public static List<Bytes> destinationKeys(Instance instance) {
         String service = destination(instance);
         return service.isEmpty()
@@ -58,18 +63,19 @@ public final class RegistrationRules {
                 : List.of(RegistryView.serviceName(service), RegistryView.serviceName(AsciiCase.lower(service)));
     }
 
-    /// Returns whether the caller must be allowed to write the node: it must for a new instance, except on
-    /// the node of a member, which is the agent of all clients.
+    /// Returns whether the caller must be allowed to write the instance's node. This is required
+    /// for a new instance, unless the node is that of a member, because a member acts as the agent
+    /// of all clients.
     public static boolean needsNode(Instance instance, RegistryView view) {
         var ofMember = view.check(new CheckId(instance.id().node(), MemberCheck.NAME));
         return view.instance(instance.id()) == null && (ofMember == null || !MemberCheck.is(ofMember.value()));
     }
 
-    /// Checks the rules for a client without an agent. Reads nothing if the caller has all permissions that
-    /// they can require.
+    /// Checks these rules for a client that has no agent. It does not read the registry if the
+    /// caller has every permission that the rules could require.
     ///
-    /// @param sharedNode the node that belongs to the service: see [SharedNodes]
-    /// @return fails with `PERMISSION_DENIED` and the missing permission
+    /// @param sharedNode the service's shared node, which needs no permission: see [SharedNodes]
+    /// @return a future that fails with `PERMISSION_DENIED`, naming the missing permission
     public static CompletableFuture<?> check(
             StateAccess<RegistryRequest> registry, Caller caller, String sharedNode, RegistryRequest request) {
         List<Instance> doubtful = new ArrayList<>();

@@ -12,7 +12,8 @@ import java.util.List;
 
 /// The metrics of the registry and of the copies of other data centres.
 public record RegistryMetrics(Member member) implements MetricsSource {
-    /// More would cost the monitoring system more than they tell.
+    /// The maximum number of failing checks that the metrics count. More time series would burden
+    /// the monitoring system and add little information.
     private static final int FAILING_CHECKS_MAX = 500;
 
     private static final double MILLIS_PER_SECOND = 1e3;

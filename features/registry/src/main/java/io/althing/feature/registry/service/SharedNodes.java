@@ -10,8 +10,9 @@ import io.althing.store.auth.Caller;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 
-/// Registers instances whose programs have no node of their own. Those of a service share one, which
-/// this member creates, so that the permission for the service is enough.
+/// Registers instances of programs that have no node of their own. All such instances of a service
+/// share one node. The member creates that node itself, so the caller needs only the permission for
+/// the service.
 public final class SharedNodes {
     /// A shared node has no address of its own.
     private static final String NO_ADDRESS = "0.0.0.0";
@@ -23,7 +24,8 @@ public final class SharedNodes {
         return new Node(name, "", NO_ADDRESS, Collections.emptySortedMap(), Collections.emptySortedMap());
     }
 
-    /// Executes a request, and creates the node first if the request is refused for the lack of it.
+    /// Executes a request for a caller. If the request is rejected because a node is missing,
+    /// creates the shared node and executes the request again.
     public static CompletableFuture<RegistryResponse> write(
             StateAccess<RegistryRequest> registry, Caller caller, String node, RegistryRequest request) {
         var written = RegistrationRules.check(registry, caller, node, request)

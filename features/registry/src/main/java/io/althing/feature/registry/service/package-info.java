@@ -1,5 +1,5 @@
-/// What a member does for the registry: health checks, copies of other data centres, the native API
-/// and metrics.
+/// Contains the parts of the registry that run outside the state machine: health checks, copying
+/// other data centres, the native API and metrics.
 @NullMarked
 package io.althing.feature.registry.service;
 

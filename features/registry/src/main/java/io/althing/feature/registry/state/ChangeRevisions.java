@@ -10,7 +10,8 @@ import io.althing.platform.state.Row;
 import io.althing.platform.state.Table;
 import io.althing.store.module.Workspace;
 
-/// Writes the rows without a value, whose revision is that of the last change of something.
+/// Records the revision of the latest change of a service, a node or a [Subject]. Each of them has
+/// a row without a value, which is written again on every change, so that clients can watch it.
 final class ChangeRevisions {
     private final Workspace keys;
 
@@ -22,8 +23,9 @@ final class ChangeRevisions {
         changed(SERVICES, service);
     }
 
-    /// A service has got its first instance or lost its last. Readers that ignore the case of names
-    /// follow the spellings that they know, so one of these must change, too.
+    /// Records that a service has gained its first instance or lost its last one. Readers that
+    /// ignore the case of names watch only the spellings that they know, so another spelling of the
+    /// name is marked as changed too.
     void serviceCameOrWent(String service) {
         changed(Subject.SET_OF_SERVICES);
         new RegistryView(keys).spellingsOfService(service).stream().limit(2).forEach(this::service);

@@ -5,17 +5,19 @@ import io.althing.feature.registry.state.model.Check;
 import io.althing.feature.registry.state.model.Health;
 import io.althing.platform.state.Row;
 
-/// A [Check] as it is stored.
+/// The stored form of a [Check].
 ///
-/// @param reported health, while the check stays critical as it is flapping
-/// @param changeRevision kept apart from that of the row, which also changes with the timer
+/// @param reported the health that was last reported. It differs from the check's health while the
+///     check is kept critical because it is flapping
+/// @param changeRevision the revision of the check's last change. The row's own revision cannot be
+///     used, because it also changes when the timer is replaced
 record CheckRecord(Check check, Health reported, long changeRevision) {
     static Check withResult(Check check, Health health, String output) {
         return new Check(
                 check.id(), check.title(), check.instance(), health, output, check.notes(), check.definition());
     }
 
-    /// Returns the check with the health that was reported.
+    /// Returns the check with the health that was last reported, even if it is flapping.
     Check asReported() {
         return withResult(check, reported, check.output());
     }

@@ -15,14 +15,15 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the rows of checks, with their timers.
+/// Writes the rows of checks and manages their timers. A timer is a lease to which the check's row
+/// is attached.
 final class CheckWriter {
     private final Workspace keys;
     private final ChangeRevisions revisions;
     private final FlapDamping damping;
     private final boolean hasTimers;
 
-    /// @param hasTimers false for the copy of another registry
+    /// @param hasTimers whether checks get timers; false for the copy of another cluster's registry
     CheckWriter(Workspace keys, ChangeRevisions revisions, boolean hasTimers) {
         this.keys = keys;
         this.revisions = revisions;
@@ -37,13 +38,16 @@ final class CheckWriter {
         return write(CHECKS.row(keys, CheckKey.of(check)), check, false);
     }
 
-    /// @return whether anything changed but the timer
+    /// Stores a reported health and output. A report that is not critical restarts the check's
+    /// timer.
+    ///
+    /// @return whether anything other than the timer changed
     boolean report(Row<CheckKey, CheckRecord> old, Health health, String output) {
         var check = CheckRecord.withResult(old.value().check(), health, output);
         return write(old, check, health != Health.CRITICAL);
     }
 
-    /// @param check with the reported health
+    /// @param check the check with the health that was reported, before flap damping is applied
     private boolean write(@Nullable Row<CheckKey, CheckRecord> old, Check check, boolean isRestart) {
         Duration time = hasTimers ? timer(check) : Duration.ZERO;
         if (old == null) {
@@ -57,7 +61,7 @@ final class CheckWriter {
         boolean keepsTimer = !(isRestart && !time.isZero())
                 && (before.health() == Health.CRITICAL) == (check.health() == Health.CRITICAL)
                 && (!hasTimers || timer(before).equals(time))
-                // The timer of a check that is overdue has ended.
+                // An overdue check needs a new timer, because its old one has ended.
                 && time.isZero() == (old.lease() == 0);
         long lease = keepsTimer ? old.lease() : startTimer(time);
         boolean isEqual = before.equals(check);
@@ -96,10 +100,11 @@ final class CheckWriter {
         return stored != null && stored.isRunByMembers() ? stored.check().definition() : null;
     }
 
-    /// Returns the time until a check of the kind [CheckKind#TTL] becomes critical, or until the
-    /// instance of a critical one is removed; zero for none.
+    /// Returns the duration of the timer that a check needs, or zero if it needs none. For a
+    /// critical check, the timer removes the instance. For any other check of the kind
+    /// [CheckKind#TTL], the timer makes it critical.
     ///
-    /// @param check with the reported health
+    /// @param check the check with the health that was reported
     static Duration timer(Check check) {
         var definition = check.definition();
         if (check.health() == Health.CRITICAL) {
@@ -108,9 +113,9 @@ final class CheckWriter {
         return definition.kind() == CheckKind.TTL ? definition.interval() : Duration.ZERO;
     }
 
-    /// Gives a check that stopped flapping the health that was reported last.
+    /// Sets a check that has stopped flapping to the health that was last reported.
     ///
-    /// @return whether it changed
+    /// @return whether the check changed
     boolean restore(Row<CheckKey, CheckRecord> row) {
         CheckRecord stored = row.value();
         if (stored.reported() == stored.check().health()) {

@@ -10,15 +10,20 @@ import io.althing.store.module.Workspace;
 import java.time.Duration;
 import java.util.List;
 
-/// Keeps a service from losing most of its instances at once, as when a network fault separates
-/// clients from the cluster.
+/// Prevents a service from losing most of its instances at once, for example when a network fault
+/// separates the clients from the cluster.
 ///
-/// An instance is lost when its owner's lease expires, or when it becomes critical as nothing was
-/// reported in time. Within [#WINDOW] a service loses at most a third of its instances, but always up
-/// to [#LOSSES_MIN]. The registry keeps the others, marked as overdue. Those that do not return are lost
-/// later: in each further window a tenth of the service, from 1 to 1,000.
+/// An instance is *lost* when its owner's lease expires, or when it becomes critical because its
+/// health was not reported in time. Within one [#WINDOW], a service loses at most a third of its
+/// instances, or [#LOSSES_MIN] if that is more. The registry keeps the other expired instances, and
+/// marks them as *overdue*. In each further window, it drops overdue instances up to a tenth of the
+/// service's original size, but at least 1 and at most 1,000.
+///
+/// For example, if all 300 instances of a service expire, 100 are lost at once, and then 30 each
+/// minute.
 final class ExpiryBrake {
-    /// In place of the name of a check.
+    /// The placeholder for the name of a check in [Overdue] when the lease of the instance's owner
+    /// has expired.
     static final String OWNER = "";
 
     static final Duration WINDOW = Duration.ofMinutes(1);
@@ -26,7 +31,7 @@ final class ExpiryBrake {
     private static final int LOSSES_DIVISOR = 3;
     private static final int LATER_LOSSES_DIVISOR = 10;
 
-    /// All of them leave in one revision.
+    /// The number is limited because all these instances are removed in one revision.
     private static final int LATER_LOSSES_MAX = 1_000;
 
     private final Workspace keys;
@@ -35,14 +40,17 @@ final class ExpiryBrake {
         this.keys = keys;
     }
 
-    /// @param total instances of the service when the first of them was lost
+    /// The losses of one service in the current window.
+    ///
+    /// @param total the number of instances that the service had when the first of them was lost
     record Window(int total, int losses) {
         int lossesMax() {
             return Math.max(LOSSES_MIN, total / LOSSES_DIVISOR);
         }
     }
 
-    /// Counts an instance as lost, if the service may lose one more now. If not, it is to be kept.
+    /// Returns whether the service may lose one more instance now, and counts the loss if so. If
+    /// the result is false, the caller must keep the instance as overdue.
     boolean loses(String service) {
         if (!OVERDUE.where(service).isEmpty(keys)) {
             return false;
@@ -57,7 +65,7 @@ final class ExpiryBrake {
         return true;
     }
 
-    /// Ends the window of a service without instances.
+    /// Deletes the window of a service that no longer has any instances.
     static void forget(String service, Workspace keys) {
         Row<String, Window> row = LOSSES.row(keys, service);
         if (row != null) {
@@ -66,7 +74,8 @@ final class ExpiryBrake {
         }
     }
 
-    /// Begins the next window if instances are overdue, and returns those that are lost now.
+    /// Handles the end of a window. If the service has overdue instances, starts the next window
+    /// and returns the instances that are lost now.
     List<Overdue> windowEnded(Row<String, Window> window) {
         String service = window.key();
         if (OVERDUE.where(service).isEmpty(keys)) {

@@ -8,11 +8,13 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 
-/// A check that becomes critical [#FAILURES_MAX] times within [#WINDOW] is flapping: it stays
-/// critical, whatever is reported, until it did not fail for the same time. Clients then do not
-/// follow each change of an instance that fails every few seconds.
+/// Keeps flapping checks critical. A check is *flapping* if it becomes critical [#FAILURES_MAX]
+/// times within [#WINDOW]. It then stays critical, whatever is reported, until a whole window has
+/// passed without a new failure. This spares clients from following every change of an instance
+/// that fails every few seconds.
 ///
-/// The number of failures is in a row that is attached to a timer.
+/// The number of failures is stored in a row that is attached to a lease, which ends with the
+/// window.
 final class FlapDamping {
     static final int FAILURES_MAX = 5;
     static final Duration WINDOW = Duration.ofMinutes(1);
@@ -28,7 +30,7 @@ final class FlapDamping {
         return failures != null && failures >= FAILURES_MAX;
     }
 
-    /// Counts a failure.
+    /// Records that the check has become critical.
     void failed(CheckId id) {
         Row<CheckId, Integer> row = FAILURES.row(keys, id);
         if (row == null) {

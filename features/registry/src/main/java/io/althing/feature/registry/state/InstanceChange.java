@@ -8,10 +8,10 @@ import io.althing.store.data.KeyRange;
 import io.althing.store.watch.KeyEvent;
 import org.jspecify.annotations.Nullable;
 
-/// A change of one instance, for subscribers that keep a list of instances: read the list from a
-/// [RegistryView], and watch [#range] from the next revision on.
+/// A change of one instance, for subscribers that maintain a list of instances. A subscriber reads
+/// the list from a [RegistryView], and then watches [#range] from the next revision on.
 ///
-/// @param instance null if it was removed
+/// @param instance the instance after the change; null if it was removed
 public record InstanceChange(
         String service, InstanceId id, @Nullable ServiceInstance instance, long revision) {
     /// Returns the range of the instances of one service.
@@ -24,7 +24,7 @@ public record InstanceChange(
         return INSTANCES.all().range();
     }
 
-    /// @param event of a watch of one of the ranges
+    /// Decodes an event from a watch of one of the ranges that [#range] returns.
     public static InstanceChange of(KeyEvent event) {
         var row = INSTANCES.rowOf(event.pair());
         return new InstanceChange(

@@ -31,10 +31,10 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the rows of instances, with what follows from their checks and their node, and those of
-/// services and tags.
+/// Writes the rows of instances, including the address and the health that are derived from their
+/// nodes and checks. It also maintains the rows of services and tags.
 final class InstanceWriter {
-    /// How long the state that an operator has set outlasts a lost instance.
+    /// How long the state that an operator has set is remembered after the instance was lost.
     private static final Duration OVERRIDE_RETENTION = Duration.ofHours(1);
 
     private final Workspace keys;
@@ -47,7 +47,8 @@ final class InstanceWriter {
 
     /// Registers an instance, or replaces its description.
     ///
-    /// @param old the instance with the same id, which may be in another service
+    /// @param old the registered instance with the same id, which may belong to another service;
+    ///     null if there is none
     void put(@Nullable ServiceInstance old, Instance instance, InstanceState ownerState, long lease, Node node) {
         var key = InstanceKey.of(instance);
         var override = OVERRIDES.row(keys, key);
@@ -79,7 +80,8 @@ final class InstanceWriter {
         }
     }
 
-    /// Returns the instance with what follows from its checks and its node.
+    /// Builds the stored form of an instance, with the address and the health that result from its
+    /// node and its checks.
     static ServiceInstance derive(
             Instance instance,
             InstanceState state,
@@ -97,7 +99,9 @@ final class InstanceWriter {
                 !OVERDUE.where(InstanceKey.of(instance)).isEmpty(keys));
     }
 
-    /// An owner that drains its instance is about to stop, and waits for the confirmations.
+    /// Returns the state that the instance gets: the operator's override if there is one, and
+    /// otherwise the owner's state. `DRAINING` by the owner always applies, because that owner is
+    /// about to stop and waits for the drain to be confirmed.
     static InstanceState effectiveState(InstanceKey key, InstanceState ownerState, KeyspaceView keys) {
         InstanceState override = OVERRIDES.get(keys, key);
         return override == null || ownerState == InstanceState.DRAINING ? ownerState : override;
@@ -113,7 +117,8 @@ final class InstanceWriter {
         setState(instance, state);
     }
 
-    /// Call it before a lost instance is deleted.
+    /// Keeps an operator's override for [#OVERRIDE_RETENTION], in case the instance returns. Call
+    /// this before a lost instance is deleted.
     void retainOverride(InstanceKey key) {
         InstanceState override = OVERRIDES.get(keys, key);
         if (override != null) {
@@ -129,7 +134,8 @@ final class InstanceWriter {
         }
     }
 
-    /// Gives an instance a state and a lease, and follows a change of its checks or of what is overdue.
+    /// Sets the state and the lease of an instance, and recomputes its health and whether it is
+    /// overdue.
     void update(ServiceInstance before, InstanceState state, long lease) {
         Instance instance = before.definition();
         write(
@@ -143,8 +149,9 @@ final class InstanceWriter {
                         keys));
     }
 
-    /// Follows a change of a node's own checks that has left its health as it was: no instance changes, but
-    /// the revisions of their services count the checks of nodes.
+    /// Marks the services on a node as changed, after a check of the node has changed without
+    /// affecting the node's health. No instance changes, but the revision of a service also covers
+    /// the checks of its nodes.
     void nodeChecksChanged(String node) {
         RegistryTables.instancesOn(node, keys).stream()
                 .map(InstanceKey::service)
@@ -152,7 +159,7 @@ final class InstanceWriter {
                 .forEach(revisions::service);
     }
 
-    /// Follows a change of a node or of its health.
+    /// Updates all instances on a node after the node or its health has changed.
     void nodeChanged(Node node) {
         var health = healthOfNode(node.name(), keys);
         for (InstanceKey key : RegistryTables.instancesOn(node.name(), keys)) {
@@ -161,8 +168,8 @@ final class InstanceWriter {
         }
     }
 
-    /// The revision of the service changes even if this row does not, as that of its checks and nodes
-    /// counts.
+    /// Writes an instance if it has changed. The service is marked as changed in any case, because
+    /// its revision also covers its checks and nodes.
     private void write(ServiceInstance before, ServiceInstance after) {
         if (!after.equals(before)) {
             INSTANCES.put(keys, InstanceKey.of(after.definition()), after, after.lease());
@@ -216,7 +223,7 @@ final class InstanceWriter {
         }
     }
 
-    /// Returns the worst health of a node's own checks. A [MemberCheck] is left out: see
+    /// Returns the worst health among a node's own checks. A [MemberCheck] is not included: see
     /// [#healthOfMember].
     static Health healthOfNode(String node, KeyspaceView keys) {
         return health(new InstanceId(node, ""), keys);
@@ -229,7 +236,8 @@ final class InstanceWriter {
         return FAILING_CHECKS.where(id, Health.CRITICAL).isEmpty(keys) ? Health.WARNING : Health.CRITICAL;
     }
 
-    /// Returns what the [MemberCheck] of its node means for an instance.
+    /// Returns the health that an instance inherits from the [MemberCheck] of its node. It is
+    /// `PASSING` if there is no such check or the check does not apply to the instance.
     private static Health healthOfMember(Instance instance, KeyspaceView keys) {
         CheckRecord stored = CHECKS.get(keys, new CheckKey(instance.id().node(), "", MemberCheck.NAME));
         if (stored == null || stored.check().health() == Health.PASSING || !MemberCheck.is(stored.check())) {

@@ -19,7 +19,8 @@ import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 import java.util.function.Consumer;
 
-/// What follows from the end of a lease. It is that of an owner of instances, or a timer.
+/// Updates the registry when a lease ends. The lease belongs to an owner of instances, or is one of
+/// the registry's own timers.
 final class LeaseEnds {
     private static final String NOTHING_REPORTED = "nothing was reported in time";
 
@@ -31,7 +32,8 @@ final class LeaseEnds {
         this.changes = changes;
     }
 
-    /// Ends the leases that are linked to checks and nodes that have become critical or were removed.
+    /// Ends the leases that are linked to a check that has become critical, or to a check or node
+    /// that was removed.
     void endLinked() {
         while (changes.linkedLeases.hasNext()) {
             long lease = changes.linkedLeases.next();
@@ -47,8 +49,8 @@ final class LeaseEnds {
         keys.endLease(lease);
     }
 
-    /// Runs before the store deletes the rows that are still attached to the lease. Links and
-    /// overrides need nothing else.
+    /// Handles all rows that are attached to an ending lease. It runs before the store deletes
+    /// these rows. Links and overrides need only that deletion.
     void ended(long lease, boolean isExpiry) {
         for (Bytes key : keys.leaseKeys(lease)) {
             ifRowOf(INSTANCES, key, row -> ownerEnded(row, isExpiry));
@@ -90,7 +92,7 @@ final class LeaseEnds {
                 && instance != null
                 && instance.value().health() != Health.CRITICAL
                 && !changes.brake.loses(instance.key().service())) {
-            // The check keeps its health, and has no timer until it is reported again.
+            // The check keeps its health, and has no timer until its next report.
             CHECKS.put(keys, check.key(), check.value());
             OVERDUE.add(keys, new Overdue(instance.key(), check.key().name()));
             changes.updateInstance(id);
@@ -99,7 +101,8 @@ final class LeaseEnds {
         }
     }
 
-    /// Removes an instance that is overdue, or makes its check critical.
+    /// Gives up on an overdue instance. It is removed if its owner's lease had expired; otherwise
+    /// its overdue check becomes critical.
     private void lose(Overdue overdue) {
         InstanceId id = overdue.instance().id();
         if (overdue.check().equals(ExpiryBrake.OWNER)) {

@@ -8,10 +8,11 @@ import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Leases that end with a check or a node.
+/// Tracks leases that must end when a check becomes critical or is removed, or when a node is
+/// removed. Consul's sessions use this.
 ///
-/// The end of a lease may remove instances, whose checks end other leases. A queue takes the place of
-/// recursion, which could exhaust the stack.
+/// The end of a lease may remove instances, whose checks in turn end other leases. The leases to
+/// end are therefore queued, because recursion could overflow the stack.
 final class LinkedLeases {
     private static final String NO_CHECK = "";
 
@@ -39,7 +40,7 @@ final class LinkedLeases {
         return !ending.isEmpty();
     }
 
-    /// Takes a lease to be ended now; it may have ended already.
+    /// Removes and returns the next lease to end. That lease may have ended already.
     long next() {
         return ending.removeFirst();
     }

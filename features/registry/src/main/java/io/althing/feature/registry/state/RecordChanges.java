@@ -25,8 +25,9 @@ import io.althing.platform.state.Row;
 import io.althing.store.module.Workspace;
 import java.util.Objects;
 
-/// Changes of records with all that follows from them: an instance leaves with its checks, shows their
-/// health, and ends the leases that are linked to them.
+/// Changes nodes, instances and checks, and propagates the consequences. For example, removing an
+/// instance removes its checks, a changed check updates the health of its instance, and a critical
+/// check ends its linked leases.
 final class RecordChanges {
     private final Workspace keys;
     final InstanceWriter instances;
@@ -35,7 +36,7 @@ final class RecordChanges {
     private final ChangeRevisions revisions;
     private final CheckWriter checks;
 
-    /// @param hasTimers false for the copy of another registry
+    /// @param hasTimers whether checks get timers; false for the copy of another cluster's registry
     RecordChanges(Workspace keys, boolean hasTimers) {
         this.keys = keys;
         this.revisions = new ChangeRevisions(keys);
@@ -73,8 +74,9 @@ final class RecordChanges {
         instances.put(old == null ? null : old.value(), instance, ownerState, lease, node);
     }
 
-    /// The service that an instance leaves forgets what is overdue, so these checks need timers again:
-    /// without, they would never become critical.
+    /// Restarts the timers of the overdue checks of an instance that moves to another service. The
+    /// move deletes the marks that say they are overdue, so without a timer these checks would
+    /// never become critical.
     private void restartOverdueChecks(InstanceKey instance) {
         for (Overdue overdue : OVERDUE.where(instance).keys(keys, ALL)) {
             var check = findCheck(new CheckId(instance.id().node(), overdue.check()), keys);
@@ -84,7 +86,7 @@ final class RecordChanges {
         }
     }
 
-    /// Does nothing if it does not exist any more.
+    /// Deletes an instance with its checks. Does nothing if the instance does not exist.
     void deleteInstance(InstanceId id) {
         var instance = findInstance(id, keys);
         if (instance != null) {
@@ -93,7 +95,8 @@ final class RecordChanges {
         }
     }
 
-    /// Removes an instance whose owner did not ask for that, and may register it again.
+    /// Removes an instance although its owner did not request that. The owner may register it
+    /// again, so an operator's override is kept for a while.
     void loseInstance(InstanceId id) {
         var instance = findInstance(id, keys);
         if (instance != null) {
@@ -102,7 +105,7 @@ final class RecordChanges {
         }
     }
 
-    /// Follows a change of the checks of an instance, or of what is overdue.
+    /// Recomputes an instance's health and whether it is overdue.
     void updateInstance(InstanceId id) {
         var instance = findInstance(id, keys);
         if (instance != null) {
@@ -132,14 +135,14 @@ final class RecordChanges {
         }
     }
 
-    /// Notes that a check is not overdue, and returns whether it was.
+    /// Removes the mark that a check is overdue, and returns whether the check had that mark.
     private boolean returned(CheckKey check) {
         String service = RegistryTables.ownerOf(INSTANCE_NAMES, check.node(), check.instance(), keys);
         return service != null
                 && OVERDUE.where(service, check.instanceId(), check.name()).delete(keys, 1) > 0;
     }
 
-    /// Gives a check that stopped flapping the health that was reported last.
+    /// Sets a check that has stopped flapping to the health that was last reported.
     void restoreCheck(CheckId id) {
         var check = findCheck(id, keys);
         var healthBefore = InstanceWriter.healthOfNode(id.node(), keys);
@@ -160,7 +163,9 @@ final class RecordChanges {
         linkedLeases.checkEnded(check.key().node(), check.key().name());
     }
 
-    /// @param healthBefore of the node
+    /// Propagates a change of a check to its linked leases and to the affected instances.
+    ///
+    /// @param healthBefore the health of the node before the change
     private void checkChanged(CheckKey key, Health healthBefore) {
         CheckRecord stored = CHECKS.get(keys, key);
         if (stored != null && stored.check().health() == Health.CRITICAL) {

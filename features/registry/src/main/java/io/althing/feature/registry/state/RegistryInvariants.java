@@ -33,12 +33,13 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// What must hold between the rows of the registry. For tests.
+/// Checks that the rows of the registry are consistent with each other. Tests use it.
 final class RegistryInvariants {
     private final KeyspaceView keys;
     private final boolean hasTimers;
 
-    /// @param hasTimers false for the copy of another registry
+    /// @param hasTimers whether checks have timers; false for the copy of another cluster's
+    ///     registry
     RegistryInvariants(KeyspaceView keys, boolean hasTimers) {
         this.keys = keys;
         this.hasTimers = hasTimers;

@@ -16,8 +16,9 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
     public static final int NUMBER = 3;
     public static final RegistryModule MACHINE = new RegistryModule(true);
 
-    /// Keeps the copy of another cluster's registry in a [io.althing.platform.state.Subspace]. A copy has no
-    /// timers: its source decides what is overdue and which check is flapping.
+    /// The variant of this state machine that maintains the copy of another cluster's registry in a
+    /// [io.althing.platform.state.Subspace]. A copy has no timers, because its source decides what
+    /// is overdue and which checks are flapping.
     public static final RegistryModule COPY = new RegistryModule(false);
 
     private final boolean hasTimers;
@@ -27,13 +28,15 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
         this.hasTimers = hasTimers;
     }
 
-    /// Every call of a client can look instances up.
+    /// Keeps the whole keyspace in memory, because clients may look up instances for every call
+    /// that they make.
     @Override
     public KeyspaceOptions keyspaceOptions() {
         return KeyspaceOptions.RESIDENT;
     }
 
-    /// The caller takes the changes back after a refusal.
+    /// Executes the operations in order, and stops at the first one that is rejected. The caller
+    /// must then roll back the changes of the earlier operations.
     @Override
     public RegistryResponse execute(RegistryRequest request, Workspace keys) {
         List<RegistryOperation> operations = request.operations();
@@ -57,7 +60,8 @@ public final class RegistryModule extends TypedStateMachine<RegistryRequest> {
         new RegistryWriter(keys, hasTimers).leaseEnded(lease, isExpiry);
     }
 
-    /// The health of a node must be recorded however many instances it has.
+    /// Treats a request that only writes nodes, checks or their health like the request of a
+    /// controller. The health of a node must be recorded, however many instances that updates.
     @Override
     protected boolean isOfController(RegistryRequest request, KeyspaceView keys) {
         return request.operations().stream()

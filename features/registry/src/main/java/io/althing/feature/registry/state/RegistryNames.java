@@ -19,18 +19,20 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the names that a caller must be allowed to write: `service/NAME` for instances and their
-/// checks, `node/NAME` for nodes, their own checks, and the results of checks that their agents run.
+/// Collects the names that a caller must be allowed to write for a request:
 ///
-/// Consul's clients and DNS find `ORDERS` when they ask for `orders`, so a caller that registers a
-/// name must also be allowed to write it in lower case. To ask for the spellings that exist instead
-/// would let the first caller decide.
+/// - `service/NAME` for instances and their checks;
+/// - `node/NAME` for nodes, their own checks, and the results of checks that their agents run.
+///
+/// Consul's clients and DNS find `ORDERS` when they ask for `orders`. So a caller that registers a
+/// name must also be allowed to write it in lower case. If the permission for the existing
+/// spellings were required instead, the first caller would decide who else may register.
 final class RegistryNames {
 
     private final KeyspaceView keys;
     private final TreeSet<Bytes> names = new TreeSet<>();
 
-    // What the request has registered so far.
+    // The instances and checks that earlier operations of the request register.
     private final Map<InstanceId, String> services = new LinkedHashMap<>();
     private final Map<CheckId, String> instances = new LinkedHashMap<>();
 
@@ -40,8 +42,9 @@ final class RegistryNames {
         this.keys = keys;
     }
 
-    /// An instance or check counts with the service that it has now and with its new one. For one that does
-    /// not exist its node counts.
+    /// Adds the names that an operation needs. Replacing an instance or a check needs the names of
+    /// both its current and its new service. An operation on an instance or check that does not
+    /// exist needs the name of the node.
     void add(RegistryOperation operation) {
         switch (operation) {
             case RegistryOperation.PutNode(var node, var _) -> {
@@ -89,7 +92,7 @@ final class RegistryNames {
         return added != null ? added : RegistryTables.ownerOf(CHECK_NAMES, id.node(), id.name(), keys);
     }
 
-    /// Adds the names of what changes when a lease ends.
+    /// Adds the names of the services and nodes that change when the lease ends.
     void addAttached(long lease) {
         INSTANCES.attachedTo(keys, lease).forEach(key -> names.add(RegistryView.serviceName(key.service())));
         OVERRIDES.attachedTo(keys, lease).forEach(key -> names.add(RegistryView.serviceName(key.service())));
@@ -112,7 +115,8 @@ final class RegistryNames {
         addOwner(id.node(), instance == null ? "" : instance);
     }
 
-    /// An agent reports with its own token, which need not allow it to change any service.
+    /// Adds the name that reporting a check's health needs. If an agent runs the check, this is the
+    /// agent's node, because the agent's token need not allow changing any service.
     private void addReporter(CheckId id) {
         var stored = instances.containsKey(id) ? null : RegistryTables.findCheck(id, keys);
         if (stored != null && stored.value().isRunByAgent()) {
@@ -122,7 +126,9 @@ final class RegistryNames {
         }
     }
 
-    /// @param instance that a check belongs to; empty for the node
+    /// Adds the name of the service or node that a check belongs to.
+    ///
+    /// @param instance the name of the check's instance; empty for a check of the node
     private void addOwner(String node, String instance) {
         if (instance.isEmpty()) {
             addNode(node);

@@ -10,8 +10,8 @@ import io.althing.feature.registry.state.model.Node;
 import io.althing.platform.encoding.Validated;
 import java.util.List;
 
-/// One change of the registry. Conditions compare the change revision: [#ANY] for none, 0 if nothing
-/// may be registered yet.
+/// One change of the registry. `ifRevision` is a condition: the [Registered#changeRevision] that
+/// the record must have now. [#ANY] means no condition, and 0 means that the record must not exist.
 public sealed interface RegistryOperation {
     long ANY = -1;
 
@@ -21,54 +21,62 @@ public sealed interface RegistryOperation {
     /// Removes a node with its instances and checks.
     record DeleteNode(String node, long ifRevision) implements RegistryOperation {}
 
-    /// Registers an instance, or replaces its description. The node must exist. See [OverrideState]
-    /// for its state.
+    /// Registers an instance, or replaces its description. The node must exist. An operator's
+    /// [OverrideState] can take precedence over `state`.
     ///
-    /// @param lease the instance is removed when it ends; 0 for a permanent one
+    /// @param lease the lease whose end removes the instance; 0 for a permanent instance
     record PutInstance(Instance instance, InstanceState state, long lease, long ifRevision)
             implements RegistryOperation {}
 
     /// Removes an instance with its checks.
     record DeleteInstance(InstanceId instance, long ifRevision) implements RegistryOperation {}
 
-    /// Removes an instance if it has this lease. One that another owner has registered since counts
-    /// as missing.
+    /// Removes an instance only if it is attached to this lease. If another owner has registered
+    /// the instance since, it is reported as not found.
     record DeleteOwnInstance(InstanceId instance, long lease) implements RegistryOperation {}
 
-    /// Sets the state as the owner of the instance. See [OverrideState].
+    /// Sets the state of an instance on behalf of its owner. An operator's [OverrideState] can take
+    /// precedence over it.
     record SetState(InstanceId instance, InstanceState state) implements RegistryOperation {}
 
-    /// Sets the state as an operator. DRAINING and DOWN then replace every state that the owner
-    /// registers or sets, except DRAINING. That ends when an operator sets another state, when the
-    /// instance or its node is deleted or its lease revoked, or an hour after the instance was lost.
+    /// Sets the state of an instance on behalf of an operator. `DRAINING` and `DOWN` then override
+    /// every state that the owner registers or sets, except `DRAINING`. The override ends:
+    ///
+    /// - when an operator sets another state;
+    /// - when the instance or its node is deleted, or its lease is revoked;
+    /// - one hour after the instance was lost, unless it has been registered again.
     record OverrideState(InstanceId instance, InstanceState state) implements RegistryOperation {}
 
-    /// Ends the lease of an owner that has disconnected without removing its instances. They are
-    /// removed at once, and keep the states of [OverrideState], as the owner may return.
+    /// Ends the lease of an owner that has disconnected without removing its instances. The
+    /// instances are removed at once. Their [OverrideState] is remembered, because the owner may
+    /// return.
     record LoseOwner(long lease) implements RegistryOperation {}
 
-    /// Registers a check, or replaces it. The node must exist, and the instance if the check has one.
+    /// Registers a check, or replaces it. The node must exist, and so must the instance if the
+    /// check belongs to one.
     record PutCheck(Check check, long ifRevision) implements RegistryOperation {}
 
     record DeleteCheck(CheckId check, long ifRevision) implements RegistryOperation {}
 
-    /// Reports the result of a check. For one of the kind [CheckKind#TTL] its time begins anew. If
-    /// nothing but the time would change, renew [RegistryView#ttlLease] instead: that needs no log
-    /// entry.
+    /// Reports the result of a check. For a check of the kind [CheckKind#TTL], this restarts its
+    /// time to live. If the health and the output are unchanged, renew [RegistryView#ttlLease]
+    /// instead, which needs no log entry.
     record ReportHealth(CheckId check, Health health, String output) implements RegistryOperation {}
 
-    /// Ends a lease as soon as one of these checks is critical or removed, or the node is removed.
+    /// Links a lease to checks and their node. The lease ends as soon as one of the checks becomes
+    /// critical or is removed, or the node is removed.
     ///
-    /// @param checks of the node, or of its instances; all must exist and none be critical
+    /// @param checks the names of checks of the node or of its instances; all must exist, and none
+    ///     may be critical
     record LinkLease(long lease, String node, List<String> checks) implements RegistryOperation {
         public LinkLease {
             checks = List.copyOf(checks);
         }
     }
 
-    /// Notes that a member runs health checks until the lease ends.
+    /// Registers a member as one that runs health checks, until the lease ends.
     ///
-    /// @param member its id
+    /// @param member the id of the member
     record RunChecks(long member, long lease) implements RegistryOperation, Validated {
         @Override
         public void validate() {
@@ -78,8 +86,8 @@ public sealed interface RegistryOperation {
         }
     }
 
-    /// Notes that all subscribers of a member know that an instance is draining.
+    /// Records that all subscribers at a member know that an instance is draining.
     ///
-    /// @param member its id
+    /// @param member the id of the member
     record ConfirmDrain(InstanceId instance, long member) implements RegistryOperation {}
 }

@@ -4,18 +4,20 @@ import io.althing.store.command.Command;
 import io.althing.store.data.Limit;
 import java.util.List;
 
-/// A request to [RegistryModule]: all of its operations take effect, in this order, or none. The
-/// result is a [RegistryResponse].
+/// A request to [RegistryModule]. Either all its operations take effect, in order, or none does.
+/// The result is a [RegistryResponse].
 ///
-/// While authentication is on, the caller must be allowed to write the key `service/NAME` for an
-/// instance and its checks, and `node/NAME` for a node and its own checks. To register an instance or a
-/// node, it needs that key in lower case, too.
+/// While authentication is enabled, the caller needs the write permission for the key
+/// `service/NAME` to change an instance or its checks, and for `node/NAME` to change a node or its
+/// own checks. To register an instance or a node, it also needs the permission for that key in
+/// lower case.
 public record RegistryRequest(List<RegistryOperation> operations) {
-    /// A request with more is refused: all members stand still while they apply it.
+    /// The size of a request is limited because no member can apply anything else while it applies
+    /// the request.
     @Limit(of = "changes in one request")
     public static final int OPERATIONS_MAX = 1_000;
 
-    /// The most services whose names differ only in case.
+    /// The maximum number of services whose names differ only in case.
     @Limit(of = "services whose names differ only in case")
     public static final int SPELLINGS_MAX = 16;
 
@@ -32,7 +34,8 @@ public record RegistryRequest(List<RegistryOperation> operations) {
         return RegistryModule.MACHINE.command(this);
     }
 
-    /// Returns whether this is refused while the store is full.
+    /// Returns whether this request may need more space, so that it is rejected while the store is
+    /// full.
     public boolean takesSpace() {
         return operations.stream()
                 .anyMatch(each -> each instanceof RegistryOperation.PutNode

@@ -13,14 +13,16 @@ public sealed interface RegistryResponse extends ModuleResponse {
 
     /// All operations took effect.
     ///
-    /// @param revision of the change; that of the last one if nothing changed
+    /// @param revision the revision of this change, or of the latest change if the request changed
+    ///     nothing
     record Done(long revision) implements RegistryResponse {}
 
-    /// Nothing took effect. Unlike a [Refusal] this has the position and the name, with which protocols
-    /// leave an operation out or spell their own errors.
+    /// The request was rejected, and nothing took effect. Unlike a plain [Refusal], this identifies
+    /// the failed operation and the name, so that a protocol can retry without that operation or
+    /// word its own error.
     ///
-    /// @param operation the position of the operation that failed
-    /// @param name of the node, service, instance or check that is the reason
+    /// @param operation the position of the operation that failed, counted from 0
+    /// @param name the name of the node, service, instance or check that caused the failure
     record Refused(Reason reason, int operation, String name) implements RegistryResponse {
         @Override
         public boolean isRefusal() {
@@ -38,11 +40,11 @@ public sealed interface RegistryResponse extends ModuleResponse {
         NO_SUCH_INSTANCE(Kind.NOT_FOUND, "there is no instance NAME"),
         NO_SUCH_CHECK(Kind.NOT_FOUND, "there is no health check NAME"),
         NO_SUCH_LEASE(Kind.NOT_FOUND, "the lease has ended: grant another one"),
-        /// It has another change revision than the condition.
+        /// The record does not have the change revision that the operation expects.
         CHANGED(Kind.FAILED_PRECONDITION, "NAME was changed by another client"),
         CHECK_IS_CRITICAL(Kind.FAILED_PRECONDITION, "the health check NAME is critical"),
-        /// A name is empty, longer than 512 bytes, or has control characters; or a number is out of its
-        /// range.
+        /// A name is empty, is longer than 512 characters, or has control characters; or a number
+        /// is out of range.
         INVALID(Kind.INVALID_ARGUMENT, "'NAME' has an invalid name or an invalid number"),
         /// The record would take more than 64 KiB, or the request has more than
         /// [RegistryRequest#OPERATIONS_MAX] operations.
@@ -65,8 +67,8 @@ public sealed interface RegistryResponse extends ModuleResponse {
             return kind;
         }
 
-        /// Returns what ends an operation. Its message is the name, from which [RegistryModule] makes a
-        /// [Refused].
+        /// Returns the exception that rejects an operation for this reason. Its message is only the
+        /// name, which [RegistryModule] puts into a [Refused].
         RefusalException about(String name) {
             return because(name);
         }

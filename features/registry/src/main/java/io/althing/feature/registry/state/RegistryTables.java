@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The tables of the registry, and the types of their keys.
 final class RegistryTables {
-    /// The limit of a read that needs all rows.
+    /// The value of a `limit` parameter that reads all rows.
     static final int ALL = Integer.MAX_VALUE;
 
     static final Table<Spelling, Empty> NODE_SPELLINGS = Table.ofKeys(1, "node spellings", Spelling.class);
@@ -27,63 +27,72 @@ final class RegistryTables {
     static final Table<String, Node> NODES = Table.of(2, "nodes", String.class, Node.class)
             .indexedBy(NODE_SPELLINGS, (name, _) -> List.of(new Spelling(AsciiCase.lower(name), name)));
 
-    /// The revision of a row is the last change of its node, or of the node's instances and checks.
+    /// Has a row for each node. The row's revision is that of the latest change of the node, its
+    /// instances or their checks.
     static final Table<String, Empty> NODE_CHANGES = Table.ofKeys(3, "node changes", String.class);
 
-    /// The owner of a name is the service.
+    /// An index that finds an instance by its node and name. [NameOnNode#owner] is the instance's
+    /// service.
     static final Table<NameOnNode, Empty> INSTANCE_NAMES = Table.ofKeys(4, "instance names", NameOnNode.class);
 
-    /// A row is attached to the lease of the instance's owner.
+    /// The instances, ordered by service. Each row is attached to the lease of the instance's
+    /// owner, if it has one.
     static final Table<InstanceKey, ServiceInstance> INSTANCES = Table.of(
                     5, "instances", InstanceKey.class, ServiceInstance.class)
             .indexedBy(INSTANCE_NAMES, (key, _) -> List.of(NameOnNode.of(key.id.node(), key.id.name(), key.service)));
 
     static final Table<Spelling, Empty> SERVICE_SPELLINGS = Table.ofKeys(6, "service spellings", Spelling.class);
 
-    /// The services that have instances. The revision of a row is the last change of its service.
+    /// Has a row for each service that has instances. The row's revision is that of the latest
+    /// change of the service.
     static final Table<String, Empty> SERVICES = Table.ofKeys(7, "services", String.class)
             .indexedBy(SERVICE_SPELLINGS, (name, _) -> List.of(new Spelling(foldService(name), name)));
 
-    /// The number of instances that have a tag.
+    /// For each tag of a service, the number of instances that have it.
     static final Table<Tag, Integer> TAGS = Table.of(8, "tags", Tag.class, Integer.class);
 
-    /// The owner of a name is the instance; it is empty for a check of the node.
+    /// An index that finds a check by its node and name. [NameOnNode#owner] is the check's
+    /// instance, or empty for a check of the node.
     static final Table<NameOnNode, Empty> CHECK_NAMES = Table.ofKeys(9, "check names", NameOnNode.class);
 
-    /// A [MemberCheck] is left out, because it does not count for all instances of its node.
+    /// An index of the checks that are not passing. A [MemberCheck] is not included, because it
+    /// does not apply to all instances on its node.
     static final Table<FailingCheck, Empty> FAILING_CHECKS = Table.ofKeys(10, "failing checks", FailingCheck.class);
 
-    /// The checks that members run.
+    /// An index of the checks that the members run.
     static final Table<CheckKey, Empty> CHECKS_TO_RUN = Table.ofKeys(11, "checks to run", CheckKey.class);
 
-    /// A row is attached to the lease that is its timer.
+    /// The checks. A row is attached to the lease that serves as the check's timer, if it has one.
     static final Table<CheckKey, CheckRecord> CHECKS = Table.of(12, "checks", CheckKey.class, CheckRecord.class)
             .indexedBy(CHECK_NAMES, (key, _) -> List.of(NameOnNode.of(key.node, key.name, key.instance)))
             .indexedBy(FAILING_CHECKS, (key, stored) -> FailingCheck.of(key, stored.check()))
             .indexedBy(CHECKS_TO_RUN, (key, stored) -> stored.isRunByMembers() ? List.of(key) : List.of());
 
-    /// A row is attached to its lease: see [LinkedLeases].
+    /// The links between leases and the checks or nodes with which they end: see [LinkedLeases].
+    /// Each row is attached to its lease.
     static final Table<Link, Empty> LINKS = Table.ofKeys(13, "links", Link.class);
 
     static final Table<Drain, Empty> DRAINS = Table.ofKeys(14, "confirmed drains", Drain.class);
 
-    /// The states that operators have set. A row is attached to a timer while its instance is lost.
+    /// The states with which operators have overridden instances. While the instance is lost, its
+    /// row is attached to a lease that deletes it after an hour.
     static final Table<InstanceKey, InstanceState> OVERRIDES =
             Table.of(15, "overrides", InstanceKey.class, InstanceState.class);
 
-    /// The ids of the members that run checks. A row is attached to the lease of its member.
+    /// The ids of the members that run checks. Each row is attached to a lease that its member
+    /// renews.
     static final Table<Long, Empty> RUNNERS = Table.ofKeys(16, "check runners", Long.class);
 
-    /// How often a check has failed lately: see [FlapDamping].
+    /// How often each check has recently become critical: see [FlapDamping].
     static final Table<CheckId, Integer> FAILURES = Table.of(17, "failures", CheckId.class, Integer.class);
 
-    /// How many instances a service has lost lately: see [ExpiryBrake].
+    /// How many instances each service has recently lost: see [ExpiryBrake].
     static final Table<String, ExpiryBrake.Window> LOSSES =
             Table.of(18, "losses", String.class, ExpiryBrake.Window.class);
 
     static final Table<Overdue, Empty> OVERDUE = Table.ofKeys(19, "overdue", Overdue.class);
 
-    /// The revision of a row is the last change of its subject.
+    /// Has a row for each [Subject]. The row's revision is that of the subject's latest change.
     static final Table<Subject, Empty> CHANGES = Table.ofKeys(20, "changes", Subject.class);
 
     static final List<Table<?, ?>> TABLES = List.of(
@@ -110,7 +119,9 @@ final class RegistryTables {
         }
     }
 
-    /// @param instance empty for a check of the node
+    /// The key of a check's row.
+    ///
+    /// @param instance the name of the check's instance; empty for a check of the node
     record CheckKey(String node, String instance, String name) {
         static CheckKey of(Check check) {
             return new CheckKey(check.id().node(), check.instance(), check.id().name());
@@ -125,12 +136,13 @@ final class RegistryTables {
         }
     }
 
-    /// Finds a name in any case with one read, whatever is stored.
+    /// The key of an index that finds a name regardless of its case, with a single read.
     ///
-    /// @param folded the form in which all spellings of the name are equal
+    /// @param folded the form that all spellings of the name have in common, usually lower case
     record Spelling(String folded, String name) {}
 
-    /// Finds an instance or a check by its name on a node, which may be in any case.
+    /// The key of an index that finds an instance or a check by its node and its name, optionally
+    /// ignoring the case of the name.
     record NameOnNode(String node, Spelling spelling, String owner) {
         static NameOnNode of(String node, String name, String owner) {
             return new NameOnNode(node, new Spelling(AsciiCase.lower(name), name), owner);
@@ -147,13 +159,18 @@ final class RegistryTables {
         }
     }
 
-    /// @param check empty for a lease that ends with the node
+    /// Links a lease to a check or to a node.
+    ///
+    /// @param check the name of the check; empty if the lease ends with the node
     record Link(String node, String check, long lease) {}
 
-    /// All subscribers of the member know that the instance is draining.
+    /// Records that all subscribers at the member know that the instance is draining.
     record Drain(InstanceId instance, long member) {}
 
-    /// @param check that is overdue; [ExpiryBrake#OWNER] if the lease of the instance's owner is
+    /// Marks an instance that [ExpiryBrake] keeps although it has expired.
+    ///
+    /// @param check the name of the check that was not reported in time, or [ExpiryBrake#OWNER] if
+    ///     the owner's lease has expired
     record Overdue(InstanceKey instance, String check) {}
 
     enum Subject {
@@ -166,13 +183,15 @@ final class RegistryTables {
         SET_OF_SERVICES
     }
 
-    /// Services in Nacos's groups, which have `@@` in their names, keep their case: it counts in
-    /// Nacos, and DNS cannot ask for them.
+    /// Returns the form in which the names of services are compared without regard to case. A name
+    /// with `@@` belongs to a Nacos group and keeps its case, because Nacos distinguishes case and
+    /// DNS cannot ask for such names.
     static String foldService(String name) {
         return name.contains("@@") ? name : AsciiCase.lower(name);
     }
 
-    /// Returns the service of an instance, or the instance of a check; null if there is no such name.
+    /// Looks up a name in [#INSTANCE_NAMES] or [#CHECK_NAMES]. Returns the service of the instance
+    /// or the instance of the check, or null if the name does not exist.
     static @Nullable String ownerOf(Table<NameOnNode, Empty> names, String node, String name, KeyspaceView keys) {
         List<NameOnNode> found = names.where(node, AsciiCase.lower(name), name).keys(keys, 1);
         return found.isEmpty() ? null : found.getFirst().owner;

@@ -50,11 +50,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the registry in one state of the store: `store().keys(RegistryModule.NUMBER)`. Lists are
-/// sorted by name.
+/// Reads the registry from one state of the store, such as `store().keys(RegistryModule.NUMBER)`.
+/// Lists are sorted by name.
 ///
-/// To wait for a change, read `revision of ...` and the data from one view, and watch the range
-/// `changes of ...` from the next revision on.
+/// To wait for a change, read the data and call the matching `revisionOf...` method on the same
+/// view. Then watch the range that the matching `changesOf...` method returns, starting at the next
+/// revision.
 public final class RegistryView {
 
     private final KeyspaceView keys;
@@ -68,12 +69,14 @@ public final class RegistryView {
         return keys.revision();
     }
 
-    /// Returns the key that a caller must be allowed to read or write for a service and its instances.
+    /// Returns the key for which a caller needs the read or write permission in order to access a
+    /// service and its instances.
     public static Bytes serviceName(String service) {
         return Bytes.utf8("service/" + service);
     }
 
-    /// Returns the key that a caller must be allowed to read or write for a node.
+    /// Returns the key for which a caller needs the read or write permission in order to access a
+    /// node.
     public static Bytes nodeName(String node) {
         return Bytes.utf8("node/" + node);
     }
@@ -97,14 +100,15 @@ public final class RegistryView {
         return services;
     }
 
-    /// Returns the services with a prefix, and reads only as far as the stream is consumed.
+    /// Returns the names of the services that begin with the prefix, as a lazy stream.
     public Stream<String> serviceNames(String prefix) {
         return SERVICES.startingWith(prefix).scan(keys).map(Row::key);
     }
 
-    /// Returns for each service how many of its instances have a check of their own that fails.
+    /// Returns, for each service, how many of its instances have a failing check of their own.
+    /// Services without such instances are omitted.
     ///
-    /// @param checksMax how many failing checks to examine
+    /// @param checksMax the maximum number of failing checks to examine
     public SortedMap<String, Integer> failingInstances(int checksMax) {
         var counts = new TreeMap<String, Integer>();
         RegistryTables.FAILING_CHECKS.all().keys(keys, checksMax).stream()
@@ -123,9 +127,9 @@ public final class RegistryView {
                 .toList();
     }
 
-    /// Returns the names of the services that equal a name if the case of ASCII letters is ignored,
-    /// as Consul and DNS ignore it. The latest [#revisionOfService] of these grows when one comes
-    /// or goes.
+    /// Returns the names of the services that equal `name` when the case of ASCII letters is
+    /// ignored, as Consul and DNS ignore it. Whenever such a service appears or disappears, the
+    /// highest [#revisionOfService] among them increases.
     public List<String> spellingsOfService(String name) {
         return SERVICE_SPELLINGS
                 .where(RegistryTables.foldService(name))
@@ -135,8 +139,8 @@ public final class RegistryView {
                 .toList();
     }
 
-    /// Returns the name itself if there is such a node or none in any case; else that of a node in
-    /// another case.
+    /// Returns the stored spelling of a node's name, ignoring case. Returns `name` itself if a node
+    /// has exactly this name, or if no node matches.
     public String spellingOfNode(String name) {
         var other = NODES.contains(keys, name)
                 ? null
@@ -144,13 +148,15 @@ public final class RegistryView {
         return other == null ? name : other.key().name();
     }
 
-    /// As [#spellingOfNode], for the node and the name of an instance.
+    /// Returns the id with the stored spellings of its node and its name, chosen as in
+    /// [#spellingOfNode].
     public InstanceId spelling(InstanceId id) {
         String node = spellingOfNode(id.node());
         return new InstanceId(node, spelling(INSTANCE_NAMES, node, id.name()));
     }
 
-    /// As [#spellingOfNode], for the node and the name of a check.
+    /// Returns the id with the stored spellings of its node and its name, chosen as in
+    /// [#spellingOfNode].
     public CheckId spelling(CheckId id) {
         String node = spellingOfNode(id.node());
         return new CheckId(node, spelling(CHECK_NAMES, node, id.name()));
@@ -170,7 +176,7 @@ public final class RegistryView {
                 .toList();
     }
 
-    /// Returns the number of [#instancesOn], without reading them.
+    /// Returns the number of instances on a node, without reading them.
     public int instanceCountOn(String node) {
         return INSTANCE_NAMES.where(node).count(keys);
     }
@@ -213,7 +219,8 @@ public final class RegistryView {
         return row == null ? null : CheckRecord.registered(row);
     }
 
-    /// Returns the checks that members run, rather than agents or the owner of the instance.
+    /// Returns the checks that the members run, as opposed to the checks that agents run or that
+    /// owners report.
     public List<Check> checksToRun() {
         return CHECKS_TO_RUN.all().keys(keys, ALL).stream()
                 .sorted(Comparator.comparing(CheckKey::node).thenComparing(CheckKey::name))
@@ -225,7 +232,7 @@ public final class RegistryView {
         return CHECKS_TO_RUN.all().first(keys) != null;
     }
 
-    /// Returns the members that run checks, by id.
+    /// Returns the ids of the members that run checks, in order.
     public List<Long> checkRunners() {
         return RUNNERS.all().keys(keys, ALL);
     }
@@ -235,8 +242,8 @@ public final class RegistryView {
     }
 
     /// Returns the lease whose renewal keeps a check of the kind [CheckKind#TTL] from becoming
-    /// critical; 0 if there is none, as for one that was reported critical or is overdue: then
-    /// report the health.
+    /// critical. Returns 0 if there is no such lease, for example because the check is critical or
+    /// overdue. The caller must then report the health instead.
     public long ttlLease(CheckId id) {
         var row = RegistryTables.findCheck(id, keys);
         return row != null
@@ -246,32 +253,33 @@ public final class RegistryView {
                 : 0;
     }
 
-    /// Returns whether a check stays critical, whatever is reported, as it became critical 5 times
-    /// in a minute. This ends a minute after the last failure.
+    /// Returns whether a check is flapping: it became critical 5 times within a minute, and so
+    /// stays critical whatever is reported. This ends one minute after its last failure.
     public boolean isFlapping(CheckId id) {
         return FlapDamping.isFlapping(id, keys);
     }
 
-    /// Returns the state that an instance has if its owner registers it as UP: another one if an
-    /// operator has taken it out of use.
+    /// Returns the state that an instance gets if its owner registers it as `UP`. That is `UP`,
+    /// unless an operator has overridden the state.
     public InstanceState stateWhenUp(Instance instance) {
         return InstanceWriter.effectiveState(InstanceKey.of(instance), InstanceState.UP, keys);
     }
 
-    /// Returns the members whose subscribers all know that the instance is draining.
+    /// Returns the ids of the members that have confirmed that all their subscribers know that the
+    /// instance is draining.
     public List<Long> drainConfirmations(InstanceId id) {
         return DRAINS.where(id).keys(keys, ALL).stream().map(Drain::member).toList();
     }
 
-    /// Changes with [#drainConfirmations].
+    /// Returns the range to watch for changes of [#drainConfirmations].
     public static KeyRange changesOfDrain(InstanceId id) {
         return DRAINS.where(id).range();
     }
 
-    /// Returns the last change of an instance of the service, of its nodes or of their checks. It keeps
-    /// growing when the last instance is removed.
+    /// Returns the revision of the latest change of the service's instances, their nodes, or the
+    /// checks of either. The revision does not decrease when the last instance is removed.
     public long revisionOfService(String service) {
-        // A service without instances has no key, and its last change was one of the set of services.
+        // A service without instances has no row. Its removal was a change of the set of services.
         long revision = revision(SERVICES, service);
         return revision == 0 ? revisionOfServices() : revision;
     }
@@ -280,7 +288,7 @@ public final class RegistryView {
         return SERVICES.where(service).range();
     }
 
-    /// Returns the last change of a node, its instances or their checks.
+    /// Returns the revision of the latest change of a node, its instances or their checks.
     public long revisionOfNode(String node) {
         long revision = revision(NODE_CHANGES, node);
         return revision == 0 ? revisionOfNodes() : revision;
@@ -290,7 +298,7 @@ public final class RegistryView {
         return NODE_CHANGES.where(node).range();
     }
 
-    /// Returns the last change of the set of services or their tags.
+    /// Returns the revision of the latest change of the set of services or their tags.
     public long revisionOfServices() {
         return revision(CHANGES, Subject.SET_OF_SERVICES);
     }
@@ -299,7 +307,7 @@ public final class RegistryView {
         return CHANGES.where(Subject.SET_OF_SERVICES).range();
     }
 
-    /// Returns the last change of the description of any node.
+    /// Returns the revision at which any node was last registered, changed or removed.
     public long revisionOfNodes() {
         return revision(CHANGES, Subject.ANY_NODE);
     }
@@ -308,7 +316,7 @@ public final class RegistryView {
         return CHANGES.where(Subject.ANY_NODE).range();
     }
 
-    /// Returns the last change of any check.
+    /// Returns the revision of the latest change of any check.
     public long revisionOfChecks() {
         return revision(CHANGES, Subject.ANY_CHECK);
     }
@@ -317,7 +325,8 @@ public final class RegistryView {
         return CHANGES.where(Subject.ANY_CHECK).range();
     }
 
-    /// Returns the last change of the definitions of [#checksToRun]. Health and output do not count.
+    /// Returns the revision of the latest change of the definitions of [#checksToRun]. Changes of
+    /// health and output do not count.
     public long revisionOfChecksToRun() {
         return revision(CHANGES, Subject.DEFINITIONS_TO_RUN);
     }
@@ -326,14 +335,15 @@ public final class RegistryView {
         return CHANGES.where(Subject.DEFINITIONS_TO_RUN).range();
     }
 
-    /// What a change of a key concerns.
+    /// The instance or node that a changed key belongs to.
     ///
-    /// @param service of the instance, if the key has it; else empty
-    /// @param instance without a name for a node itself
+    /// @param service the instance's service if the key contains it; otherwise empty
+    /// @param instance the id of the instance; its name is empty if the key belongs to the node
+    ///     itself
     public record Changed(String service, InstanceId instance) {}
 
-    /// Finds out what a change of the registry concerns: a node or its own checks, or an instance
-    /// or its checks. Returns null for keys that only follow from these.
+    /// Returns the instance or node that a changed key belongs to. The key of a check belongs to
+    /// the check's instance or node. Returns null for all other keys, such as those of indexes.
     public static @Nullable Changed changed(Bytes key) {
         if (INSTANCES.has(key)) {
             InstanceKey instance = INSTANCES.keyOf(key);
@@ -345,10 +355,10 @@ public final class RegistryView {
         return NODES.has(key) ? new Changed("", new InstanceId(NODES.keyOf(key), "")) : null;
     }
 
-    /// How many entries the registry has.
+    /// The numbers of entries in the registry.
     public record Totals(int services, int instances, int nodes, int checks) {}
 
-    /// Takes the same time for a registry of any size.
+    /// Returns the numbers of entries. This is cheap even for a large registry.
     public Totals totals() {
         return new Totals(
                 SERVICES.all().count(keys),

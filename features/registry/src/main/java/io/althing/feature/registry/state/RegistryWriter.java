@@ -21,14 +21,14 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Executes operations, or refuses them.
+/// Validates the operations of a request against the current state, and executes them.
 final class RegistryWriter {
     private final Workspace keys;
     private final RegistryView view;
     private final RecordChanges changes;
     private final LeaseEnds leaseEnds;
 
-    /// @param hasTimers false for the copy of another registry
+    /// @param hasTimers whether checks get timers; false for the copy of another cluster's registry
     RegistryWriter(Workspace keys, boolean hasTimers) {
         this.keys = keys;
         this.view = new RegistryView(keys);
@@ -163,7 +163,8 @@ final class RegistryWriter {
         }
     }
 
-    /// Runs before the store deletes the rows that are still attached to the lease.
+    /// Updates the registry for an ending lease. It runs before the store deletes the rows that are
+    /// still attached to the lease.
     void leaseEnded(long lease, boolean isExpiry) {
         leaseEnds.ended(lease, isExpiry);
         leaseEnds.endLinked();

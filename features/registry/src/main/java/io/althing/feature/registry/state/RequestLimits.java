@@ -11,8 +11,8 @@ import io.althing.feature.registry.state.model.TaggedAddress;
 import io.althing.platform.encoding.ValueCodec;
 import io.althing.store.data.Limit;
 
-/// Refuses operations with names and sizes that could not be stored. All members must refuse the same:
-/// change a limit only together with a new feature level.
+/// Rejects operations whose names, numbers or sizes are not valid. All members must reject the same
+/// operations, so change a limit only together with a new feature level.
 final class RequestLimits {
     @Limit(of = "name of a node, service, instance or check", unit = Limit.Unit.BYTES)
     private static final int NAME_LENGTH_MAX = 512;
@@ -51,7 +51,7 @@ final class RequestLimits {
             }
             case RegistryOperation.ConfirmDrain(var id, var _) -> checkId(id);
             case RegistryOperation.RunChecks _, RegistryOperation.LoseOwner _ -> {
-                // Any member and lease will do.
+                // These operations have no names or sizes to check.
             }
         }
     }
@@ -67,7 +67,7 @@ final class RequestLimits {
             checkRange(address.port(), PORT_MAX, id.name());
         }
         for (String tag : instance.tags()) {
-            // Tags may be empty and have line breaks.
+            // Unlike names, tags may be empty and may contain line breaks.
             require(tag.indexOf(0) < 0, tag);
         }
         checkSize(ValueCodec.sizeOf(instance), id.name());

@@ -1,5 +1,5 @@
-/// Services, their instances, the nodes that run them, and their health checks. One record serves the
-/// clients of all protocols: Consul's, DNS, and the SDK.
+/// Contains the replicated state of the registry: services, their instances, the nodes that run
+/// them, and their health checks. The same data serves Consul's clients, DNS and the SDK.
 @NullMarked
 package io.althing.feature.registry.state;
 

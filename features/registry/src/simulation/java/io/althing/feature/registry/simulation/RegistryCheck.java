@@ -28,11 +28,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Replays the history of the service registry: the invariants of the module hold at each revision,
-/// each confirmed request took effect and each refused one did not, no instance is lost whose owner
-/// renews its lease and reports its health, and in the end all expired ones have left.
+/// Replays the history of the service registry and checks that:
+///
+/// - the invariants of the state machine hold at each revision;
+/// - each confirmed request took effect, and each rejected request did not;
+/// - no instance is lost while its owner renews its lease and reports its health;
+/// - all expired instances are gone at the end.
 public final class RegistryCheck {
-    /// Tolerance for the store's clocks beyond their drift: timers fire late, never early.
+    /// The tolerance that the check of expiry times allows in addition to the clock drift.
     private static final long SLACK_NANOS = 1_000_000L;
 
     private static final String NOTHING_REPORTED = "nothing was reported in time";
@@ -55,11 +58,13 @@ public final class RegistryCheck {
         this.observations = observations;
     }
 
-    /// How many facts were checked.
+    /// Returns the number of facts that were checked.
     public long checked() {
         return checked;
     }
 
+    /// Checks the recorded calls against the history.
+    ///
     /// @throws AssertionError if a guarantee is violated
     public void check(List<RecordedCall> calls) {
         for (RecordedCall call : calls) {
@@ -75,21 +80,23 @@ public final class RegistryCheck {
             follow(revision.getValue(), history.firstObservedNanos(revision.getKey()));
         }
         confirmBefore(Long.MAX_VALUE);
-        // The Services of Kubernetes have no lease, and stay as long as their pods.
+        // The services of Kubernetes have no lease, and remain as long as their pods do.
         Checks.require(
                 view.services().keySet().stream()
                         .allMatch(name -> name.equals(MemberCheck.INSTANCE) || name.endsWith(".svc")),
                 () -> "all leases have ended, but not these services: " + view.services());
     }
 
-    /// Checks the requests whose effect the present state shows.
+    /// Checks the requests that were confirmed before `revision`. The current state must show their
+    /// effect.
     private void confirmBefore(long revision) {
         SortedMap<Long, List<RegistryRequest>> due = confirmed.headMap(revision);
         due.values().forEach(requests -> requests.forEach(this::checkEffect));
         due.clear();
     }
 
-    /// The last operation is the one whose effect no other can hide.
+    /// Checks that a request took effect. Only its last operation is checked, because later
+    /// operations can hide the effect of earlier ones.
     private void checkEffect(RegistryRequest request) {
         checked++;
         boolean isDone = switch (request.operations().getLast()) {
@@ -130,7 +137,8 @@ public final class RegistryCheck {
         Checks.require(isDone, () -> "was confirmed and has no effect: " + request);
     }
 
-    /// An operator's drain replaces each state of the owner but DRAINING.
+    /// Returns whether the instance has the state that its owner has set. An operator's override
+    /// must replace each such state except `DRAINING`.
     private boolean hasOwnersState(ServiceInstance instance, InstanceState state) {
         InstanceState ofOperator = view.stateWhenUp(instance.definition());
         boolean isReplaced = ofOperator != InstanceState.UP && state != InstanceState.DRAINING;
@@ -176,7 +184,7 @@ public final class RegistryCheck {
                 () -> "is registered by a request that was refused: " + instance);
     }
 
-    /// A check becomes critical on its own only if its health is not reported.
+    /// Checks that a TTL check expired only if its health was not reported in time.
     private void checkTime(Registered<Check> registered, long atNanos) {
         Check check = registered.value();
         RecordedRenewals reports = observations.checks().get(check.id().name());
@@ -191,7 +199,8 @@ public final class RegistryCheck {
         return keyEvents.getFirst().pair().modRevision() == check.changeRevision();
     }
 
-    /// An instance that is removed, or is not attached to a lease any more, has lost its owner.
+    /// Checks that an instance was removed, or detached from its lease, only if its owner had
+    /// released the lease or stopped renewing it.
     private void checkOwner(ServiceInstance before, long atNanos) {
         ServiceInstance after = instance(before.definition().id());
         boolean isLost = after == null || after.lease() == 0;

@@ -7,9 +7,10 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What the clients of [RegistryWorkload] requested and renewed.
+/// Records the requests and renewals of the clients of [RegistryWorkload].
 public final class RegistryObservations {
-    /// The name of an instance that is never registered: each request for it has an operation that fails.
+    /// The name of an instance that must never be registered, because each request for it also has
+    /// an operation that fails.
     public static final String REFUSED = "refused";
 
     @SuppressWarnings("IdentityHashMapUsage") // Comparing large bodies by content would be slow.
@@ -19,22 +20,22 @@ public final class RegistryObservations {
     private final Map<String, RecordedRenewals> checks = new TreeMap<>();
     private long clearedNanos = Long.MAX_VALUE;
 
-    /// The requests, by the command that was sent.
+    /// Returns the requests, keyed by the command that carried them.
     public Map<Command, RegistryRequest> requests() {
         return requests;
     }
 
-    /// The leases of owners, by id.
+    /// Returns the renewals of the owners' leases, keyed by lease id.
     public Map<Long, RecordedRenewals> leases() {
         return leases;
     }
 
-    /// The reports of health, by the name of the check.
+    /// Returns the times at which health was reported, keyed by the name of the check.
     public Map<String, RecordedRenewals> checks() {
         return checks;
     }
 
-    /// From this moment on a client deletes all nodes.
+    /// Records that a client starts deleting all nodes at this time.
     void clears(long nanos) {
         clearedNanos = Math.min(clearedNanos, nanos);
     }

@@ -42,7 +42,8 @@ final class RegistryRequests {
         }
     }
 
-    /// The names of the checks: each instance has one with its own name.
+    /// Returns the names of the checks. Each instance has one check, which has the same name as the
+    /// instance.
     List<String> checks() {
         return Collections.unmodifiableList(names);
     }
@@ -59,7 +60,8 @@ final class RegistryRequests {
         return names.get(random.nextInt(names.size()));
     }
 
-    /// The last instance is permanent, and leaves when its check stays critical.
+    /// Returns the request that registers the node with all instances and checks. The last instance
+    /// has no lease, and is removed when its check stays critical.
     RegistryRequest register() {
         List<RegistryOperation> operations = new ArrayList<>();
         operations.add(putNode());
@@ -131,7 +133,7 @@ final class RegistryRequests {
                         put(RegistryObservations.REFUSED, lease),
                         new RegistryOperation.DeleteCheck(check("unknown"), RegistryOperation.ANY));
             case 3 -> RegistryRequest.of(new RegistryOperation.SetState(instance(one()), InstanceState.DRAINING));
-            // As another owner, which must not remove the instance.
+            // Act as another owner, who must not be able to remove the instance.
             case 4 -> RegistryRequest.of(new RegistryOperation.DeleteOwnInstance(instance(one()), OTHER_LEASE));
             default -> RegistryRequest.of(new RegistryOperation.ConfirmDrain(instance(one()), random.nextInt(3)));
         };

@@ -30,10 +30,11 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Owners of service instances. Each registers some on a lease of its own, renews it, reports their
-/// health, changes them, and leaves or fails. Once in each run no owner reaches the cluster for a
-/// while, so that many instances expire at once. Some runs also have [SimulatedTargets] and a
-/// [SimulatedDatacenter], for the controllers.
+/// Simulates owners of service instances. Each owner registers some instances on its own lease,
+/// renews the lease, reports their health, changes them, and finally leaves or fails. Once in each
+/// run, all owners are cut off from the cluster for a while, so that many instances expire at once.
+/// Some runs also have [SimulatedTargets] and a [SimulatedDatacenter], which exercise the
+/// controllers.
 public final class RegistryWorkload implements Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final long THINK_NANOS = SECOND / 5;
@@ -75,7 +76,8 @@ public final class RegistryWorkload implements Workload {
         return registry.checked();
     }
 
-    /// The registry removes some instances only minutes after their leases.
+    /// Allows a long time for the run to end, because the registry removes some instances only
+    /// minutes after their leases have expired.
     @Override
     public long endNanos() {
         return simConditions.registryClients() == 0 ? 0 : 1_200 * SECOND;
@@ -92,7 +94,8 @@ public final class RegistryWorkload implements Workload {
         datacenter.start();
     }
 
-    /// Simulated members have no subscribers, so they confirm each drain at once.
+    /// Provides the simulated dependencies of the controllers. Simulated members have no
+    /// subscribers, so they confirm each drain at once.
     @Override
     public <T> @Nullable T provide(Class<T> type, SimMember member) {
         return Stream.of(new Subscribers(), new CheckMetrics(), targets, targets.registrationAt(member), datacenter)
@@ -107,7 +110,8 @@ public final class RegistryWorkload implements Workload {
         return sinceNanos >= 0 && sinceNanos < 5 * SECOND;
     }
 
-    /// Deletes everything, so that the run does not wait for the last timers. Some runs do wait.
+    /// In most runs, deletes all nodes when the faults stop, so that the run need not wait for the
+    /// last timers. The other runs do wait for them.
     @Override
     public void calm() {
         calmNanos = recorder.nowNanos();
@@ -118,7 +122,8 @@ public final class RegistryWorkload implements Workload {
         }
     }
 
-    /// Waits for the controllers, and then deletes their checks.
+    /// Returns whether the run can end. It first waits until the controllers have caught up, and
+    /// then deletes the nodes with their checks.
     @Override
     public boolean isOver() {
         SimMember leader = isSettled ? null : context.cluster().leader().orElse(null);
@@ -148,7 +153,7 @@ public final class RegistryWorkload implements Workload {
         });
     }
 
-    /// Grants a lease after a while.
+    /// Grants a lease after a random delay, and starts a new owner with it.
     private void open(int client, RandomGenerator random) {
         recorder.after(client, random.nextLong(SECOND), () -> {
             SimMember member = recorder.anyMember(random).orElse(null);
@@ -175,7 +180,10 @@ public final class RegistryWorkload implements Workload {
         });
     }
 
-    /// @param then receives null if the outcome is unknown or the request was not executed
+    /// Sends a request through a random member.
+    ///
+    /// @param then the callback for the response; it receives null if the outcome is unknown or the
+    ///     request was not executed
     private void send(
             int client, RegistryRequest request, RandomGenerator random, Consumer<@Nullable RegistryResponse> then) {
         Command command = request.command();
@@ -198,7 +206,7 @@ public final class RegistryWorkload implements Workload {
                                 : null));
     }
 
-    /// One owner, from its lease to its end.
+    /// Simulates one owner, from the grant of its lease until it leaves or fails.
     private final class Owner {
         private final int client;
         private final RandomGenerator random;
@@ -263,7 +271,7 @@ public final class RegistryWorkload implements Workload {
             });
         }
 
-        /// Renews a lease. Its end is certain if the leader does not know it any more.
+        /// Renews a lease. Runs `ended` if the leader responds that the lease no longer exists.
         private void renew(long id, RecordedRenewals recorded, Runnable ended) {
             long sentNanos = recorder.nowNanos();
             SimMember member = isCutOff() ? null : recorder.anyMember(random).orElse(null);
@@ -280,7 +288,8 @@ public final class RegistryWorkload implements Workload {
             }
         }
 
-        /// As protocols do: renews the timer of the check, or reports its health if there is none.
+        /// Keeps a TTL check alive as the real protocols do: it periodically renews the check's
+        /// timer, or reports the health if the check has no timer.
         private void heartbeat(String check) {
             later(RegistryRequests.CHECK_INTERVAL.toNanos() / 3, () -> {
                 SimMember member = recorder.anyMember(random).orElse(null);
@@ -306,7 +315,8 @@ public final class RegistryWorkload implements Workload {
             });
         }
 
-        /// A session that ends with one of the checks, or is not renewed.
+        /// Creates a session that is linked to one of the checks. The session is never renewed, so
+        /// it ends with the check or expires.
         private void link() {
             SimMember member = recorder.anyMember(random).orElse(null);
             if (member == null) {

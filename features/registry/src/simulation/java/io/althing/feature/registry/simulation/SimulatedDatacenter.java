@@ -24,8 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 
-/// Another data centre, which the leader's followers copy. Its nodes come, change and go; it is slow, fails
-/// at times, forgets its history, and is replaced by another cluster. In the end the copy must equal it.
+/// Simulates another data centre, whose registry the leader copies. Its nodes are added, changed
+/// and removed. It responds slowly, sometimes fails, forgets its history, and may be replaced by
+/// another cluster. At the end, the copy must equal it.
 final class SimulatedDatacenter implements RemoteRegistries {
     private static final String NAME = "far";
     private static final long MILLI = 1_000_000;
@@ -38,14 +39,15 @@ final class SimulatedDatacenter implements RemoteRegistries {
     private final boolean isFollowed;
     private final TreeMap<String, Node> nodes = new TreeMap<>();
 
-    /// The node that each revision has changed, as far as that is remembered.
+    /// The name of the node that each revision changed, for the revisions that are still
+    /// remembered.
     private final TreeMap<Long, String> history = new TreeMap<>();
 
     private final List<CompletableFuture<Boolean>> waiting = new ArrayList<>();
     private long cluster = 1;
     private long revision;
 
-    /// Whether it has made its last change, and fails no more.
+    /// Whether the data centre has made its last change, and no longer fails.
     private boolean isFinal;
 
     SimulatedDatacenter(WorkloadContext context) {
@@ -153,7 +155,8 @@ final class SimulatedDatacenter implements RemoteRegistries {
                 .build();
     }
 
-    /// Returns what is still wrong with a member's copy; empty if nothing is.
+    /// Returns the problems that a member's copy still has, or an empty list if it equals the
+    /// source.
     List<String> faults(Member member) {
         if (!isFollowed) {
             return List.of();

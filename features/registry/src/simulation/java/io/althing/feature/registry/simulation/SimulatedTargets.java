@@ -38,8 +38,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The targets of the checks that members run, which fail and recover, and a client that registers these
-/// checks and those of the members themselves. In the end each check must show the real state of its target.
+/// Simulates the targets of the health checks that members run; the targets fail and recover. It
+/// also simulates a client that registers these checks and the checks of the members themselves. At
+/// the end, each check must show the real state of its target.
 final class SimulatedTargets implements CheckProbes {
     private static final long MILLI = 1_000_000;
     private static final int TARGETS = 6;
@@ -48,7 +49,8 @@ final class SimulatedTargets implements CheckProbes {
     /// The node of a member that was removed from the cluster.
     private static final String FORMER_MEMBER = "former";
 
-    /// Only a [MemberNode] registers these.
+    /// The labels of the members' nodes. Only [MemberNode] registers them, so they show that it has
+    /// written the node.
     private static final SortedMap<String, String> LABELS = new TreeMap<>(Map.of("rack", "a"));
 
     private final WorkloadContext context;
@@ -60,11 +62,11 @@ final class SimulatedTargets implements CheckProbes {
     private boolean isActive;
     private boolean isChanging;
 
-    /// When the checks to run stop to change. Each change makes all members assign them anew, which would
-    /// hide a missed takeover.
+    /// The time after which the set of checks to run no longer changes. Each change makes all
+    /// members reassign the checks, which would hide a missed takeover.
     private long lastRegistrationNanos;
 
-    /// @param client sends a request, and then runs a task whatever the outcome
+    /// @param client sends a request, and then runs a task regardless of the outcome
     SimulatedTargets(WorkloadContext context, RandomGenerator random, BiConsumer<RegistryRequest, Runnable> client) {
         this.context = context;
         this.scheduler = context.scheduler();
@@ -82,7 +84,8 @@ final class SimulatedTargets implements CheckProbes {
         }
     }
 
-    /// Only some members serve Consul's API, and only the first has clients.
+    /// Returns the node registration of a member. Only some members serve Consul's API, and only
+    /// the first member has clients.
     NodeRegistration registrationAt(SimMember member) {
         var registration = new NodeRegistration();
         if (hasNode(member)) {
@@ -100,7 +103,7 @@ final class SimulatedTargets implements CheckProbes {
 
     private void change() {
         if (context.recorder().isClosed()) {
-            // All targets change once more, so each check needs a member that runs it.
+            // Change all targets once more, so that each check is correct only if a member still runs it.
             for (int i = 0; i < TARGETS; i++) {
                 toggle(i);
             }
@@ -126,7 +129,7 @@ final class SimulatedTargets implements CheckProbes {
             case 0 -> RegistryRequest.of(new RegistryOperation.DeleteCheck(id, RegistryOperation.ANY));
             case 1 -> register(tcp(new CheckId(member, "loopback"), "127.0.0.1:" + port));
             case 2 -> registerMember(random.nextBoolean() ? FORMER_MEMBER : member);
-            // As the leader does after an outage of the member, for which most runs are too short.
+            // Report a failed member, as the leader would. Most runs are too short for that to happen.
             case 3 -> {
                 var failed = new RegistryOperation.ReportHealth(
                         new CheckId(member, MemberCheck.NAME), Health.CRITICAL, MemberCheck.FAILED);
@@ -184,12 +187,14 @@ final class SimulatedTargets implements CheckProbes {
         return failedPorts.contains(port) ? Health.CRITICAL : Health.PASSING;
     }
 
-    /// Returns the nodes that may have checks. Members renew their leases until these are deleted.
+    /// Returns the nodes that may have checks. Members keep renewing their leases for running
+    /// checks until these nodes are deleted.
     Set<String> nodes() {
         return nodes;
     }
 
-    /// Returns what is still wrong with the checks at a member; empty if nothing is.
+    /// Returns the problems that the checks still have in a member's state, or an empty list if
+    /// there are none.
     List<String> faults(Member member) {
         if (isChanging) {
             return List.of("a client still waits for a response");
@@ -203,7 +208,8 @@ final class SimulatedTargets implements CheckProbes {
         return Stream.concat(ofChecks, faultsOfNodes(view, member)).toList();
     }
 
-    /// Once one member is listed, all that serve Consul's API are, and no former one.
+    /// Returns the problems with the members' nodes. Once any member is registered, every running
+    /// member that serves Consul's API must be registered, and no former member may be.
     private Stream<String> faultsOfNodes(RegistryView view, Member leader) {
         List<String> listed = view.instances(MemberCheck.INSTANCE).stream()
                 .map(each -> each.value().definition().id().node())
@@ -232,7 +238,7 @@ final class SimulatedTargets implements CheckProbes {
         if (MemberCheck.is(check)) {
             return isNamed && isUp ? Health.PASSING : Health.CRITICAL;
         }
-        // Only the member of its node runs a check of loopback.
+        // A check of a loopback address can be run only by the member of its node.
         return isNamed && !isUp ? Health.CRITICAL : healthOf(check.definition());
     }
 }

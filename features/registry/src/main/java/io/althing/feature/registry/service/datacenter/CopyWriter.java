@@ -19,11 +19,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Reads copies, and writes their changes to the log, one part after the other.
+/// Reads the local copies of other data centres' registries, and writes changes of them to the log.
+/// Large changes are written as several consecutive entries.
 final class CopyWriter {
     private static final System.Logger LOG = System.getLogger(CopyWriter.class.getName());
 
-    /// Members stand still while they apply one entry.
+    /// The size of an entry is limited because members can apply nothing else while they apply it.
     private static final int OPERATIONS_MAX = 500;
 
     private static final int BYTES_MAX = 256 << 10;
@@ -35,7 +36,8 @@ final class CopyWriter {
         this.context = context;
     }
 
-    /// Returns what is stored of a data centre; with the revision 0 if nothing is.
+    /// Returns the stored state of a data centre. If none is stored, returns an empty state with
+    /// the revision 0.
     Registered<Datacenter> find(String name) {
         return context.read(
                 DatacentersModule.MACHINE,
@@ -43,8 +45,8 @@ final class CopyWriter {
                         new DatacentersView(keys).find(name), new Registered<>(Datacenter.unknown(name), 0, 0)));
     }
 
-    /// Returns the changes that a copy needs. They are computed on another thread, as a large copy would
-    /// delay the health checks.
+    /// Computes the changes that a copy needs. This runs on another thread, because comparing a
+    /// large copy would delay the health checks.
     CompletableFuture<List<RegistryOperation>> compare(
             String name, Function<RegistryView, List<RegistryOperation>> changes) {
         return context.offload(() -> OwnState.read(
@@ -53,12 +55,12 @@ final class CopyWriter {
                 keys -> changes.apply(RegistryLocation.copyOf(name).view(keys))));
     }
 
-    /// Changes a copy. Many changes take several entries of the log; only the last one has the new
-    /// state of the data centre.
+    /// Applies operations to a copy. Many operations are split into several log entries, and only
+    /// the last entry stores `after` as the new state of the data centre.
     ///
-    /// @param before the state that the changes are based on
-    /// @return false if that is outdated, as another member leads and has changed the copy, or if the
-    ///     cluster cannot write now: read again
+    /// @param before the stored state that the operations are based on
+    /// @return false if the cluster cannot write now, or if `before` is outdated because another
+    ///     leader has changed the copy. The caller must then read the state again
     CompletableFuture<Boolean> write(
             Registered<Datacenter> before, Datacenter after, List<RegistryOperation> operations) {
         return write(before.value(), before.changeRevision(), after, operations);
@@ -84,7 +86,7 @@ final class CopyWriter {
         return end;
     }
 
-    /// Returns the revision of this change, or [#FAILED].
+    /// Writes one log entry, and returns its revision or [#FAILED].
     private CompletableFuture<Long> writePart(Datacenter datacenter, long ifRevision, List<RegistryOperation> part) {
         return context.write(DatacentersModule.MACHINE, new DatacenterRequest.Update(datacenter, ifRevision, part))
                 .handle((response, _) -> response)
@@ -95,7 +97,7 @@ final class CopyWriter {
                         return CompletableFuture.completedFuture(
                                 response instanceof RegistryResponse.Done(var revision) ? revision : FAILED);
                     }
-                    // The other cluster may have a version with other limits. Its other services are copied.
+                    // The other cluster may run a version with other limits. Skip this operation and copy the rest.
                     LOG.log(
                             System.Logger.Level.WARNING,
                             "event=datacenter_entry_refused datacenter={0} entry=\"{1}\" reason={2}",
@@ -108,7 +110,8 @@ final class CopyWriter {
                 });
     }
 
-    /// Removes a data centre whose copy has no nodes any more, and returns whether that has succeeded.
+    /// Removes a data centre whose copy no longer has any nodes, and returns whether that
+    /// succeeded.
     CompletableFuture<Boolean> forget(String name) {
         return context.write(
                         DatacentersModule.MACHINE,

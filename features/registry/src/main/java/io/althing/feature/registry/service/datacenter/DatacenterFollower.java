@@ -21,20 +21,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the copy of one registry equal to its source, for one term of this member as the leader.
+/// Keeps the copy of one other data centre's registry equal to its source, while this member is the
+/// leader. It first reads the source's complete list, page by page, and then polls for changes.
 ///
-/// The stored [Datacenter] says which revision of the source the copy has, so the next leader
+/// The stored [Datacenter] records which revision of the source the copy has, so the next leader
 /// continues from there.
 final class DatacenterFollower {
-    /// How long the other cluster waits for changes before it confirms that there are none.
+    /// How long the other cluster waits for changes before it responds that there are none.
     static final Duration WAIT = Duration.ofSeconds(5);
 
     private static final System.Logger LOG = System.getLogger(DatacenterFollower.class.getName());
 
-    /// How often the log notes that a copy is current although nothing has changed.
+    /// While nothing changes, a log entry confirms at this interval that the copy is still current.
     private static final long CONFIRMATION_MILLIS = 10_000;
 
-    /// Changes that come in quick succession share an entry of the log.
+    /// The pause after a change, so that changes in quick succession share one log entry.
     private static final long CHANGES_PAUSE_MILLIS = 100;
 
     private static final long RETRY_MILLIS = 1_000;
@@ -46,11 +47,12 @@ final class DatacenterFollower {
     private final Source source;
     private final CopyWriter writer;
 
-    /// The list that is being read; null if changes are.
+    /// The progress of reading the complete list; null while only changes are read.
     private @Nullable PartialList list;
 
-    /// With which permissions this member has read the last list, so that the source sends another
-    /// one after a change.
+    /// The revision of the source's users and roles when this member last read the complete list.
+    /// It is sent with each request, so that the source responds with a new list after its
+    /// permissions have changed.
     private long permissions;
 
     private long problemMillis;
@@ -63,8 +65,11 @@ final class DatacenterFollower {
 
     private record Reading(ReadRegistryResponse response, List<RegistryOperation> entries, long tookNanos) {}
 
-    /// @param cluster and revision of the first page
-    /// @param beginMillis when it was current
+    /// The progress of reading the source's complete list.
+    ///
+    /// @param cluster the id of the cluster that sent the first page
+    /// @param revision the source's revision at the first page
+    /// @param beginMillis the time at which the first page was current
     private record PartialList(
             long cluster,
             long revision,
@@ -73,7 +78,7 @@ final class DatacenterFollower {
             InstanceId next,
             CopyComparison comparison) {}
 
-    /// @param name of the other data centre
+    /// @param name the name of the other data centre
     DatacenterFollower(String name, ControllerContext context, Source source) {
         this.name = name;
         this.context = context;
@@ -81,9 +86,10 @@ final class DatacenterFollower {
         this.writer = new CopyWriter(context);
     }
 
-    /// Reads once from the other cluster, which may take seconds, and writes what has changed.
+    /// Reads once from the other cluster, which may take seconds, and writes the changes to the
+    /// copy.
     ///
-    /// @return after how many milliseconds to call this again
+    /// @return the delay in milliseconds after which to call this method again
     CompletionStage<Long> step() {
         Registered<Datacenter> known = writer.find(name);
         long beginNanos = context.nanoTime();
@@ -103,7 +109,7 @@ final class DatacenterFollower {
         long tookMicros = TimeUnit.NANOSECONDS.toMicros(reading.tookNanos());
         long roundTripMicros = Math.max(1, tookMicros - TimeUnit.MILLISECONDS.toMicros(response.getWaitedMillis()));
         long currentMillis = context.nowMillis() - TimeUnit.MICROSECONDS.toMillis(roundTripMicros);
-        // The time that a response with much data takes is not the distance.
+        // Prefer the round trip of an empty response: a large one takes longer regardless of the distance.
         Datacenter reached = new Datacenter(
                 name,
                 response.getCluster(),
@@ -130,7 +136,9 @@ final class DatacenterFollower {
                         .build();
     }
 
-    /// @throws IllegalArgumentException with what the operator has to change
+    /// Checks that a response comes from the expected data centre, and decodes its operations.
+    ///
+    /// @throws IllegalArgumentException with a message that says what the operator must change
     private List<RegistryOperation> entries(ReadRegistryResponse response) {
         if (response.getCluster() == context.member().status().clusterId()) {
             throw new IllegalArgumentException("the endpoints are those of this cluster itself");
@@ -149,7 +157,7 @@ final class DatacenterFollower {
             return Controller.next(RETRY_MILLIS);
         }
         problemMillis = now;
-        // The stages in between wrap each failure.
+        // Unwrap the failure, which the intermediate stages have wrapped.
         String problem = String.valueOf(
                 Objects.requireNonNullElse(failure.getCause(), failure).getMessage());
         LOG.log(
@@ -175,10 +183,10 @@ final class DatacenterFollower {
                         reached.currentMillis(),
                         InstanceId.getDefaultInstance(),
                         new CopyComparison()));
-        // The list begins anew unless this page is written.
+        // Unless this page is written successfully, the list starts again from the beginning.
         list = null;
         if (begun.cluster() != response.getCluster()) {
-            // Another cluster is there now: this page is from the middle of its list.
+            // Another cluster responds now, and this page is from the middle of its list. Start again.
             return Controller.next(0);
         }
         boolean isLast = !response.hasNext();
@@ -222,10 +230,10 @@ final class DatacenterFollower {
             Registered<Datacenter> known, Datacenter reached, List<RegistryOperation> entries) {
         Datacenter before = known.value();
         boolean isConfirmationDue = !before.problem().isEmpty()
-                // Either way: the clock of the last leader may have been ahead.
+                // Compare in both directions, because the previous leader's clock may have been ahead.
                 || Math.abs(reached.currentMillis() - before.currentMillis()) >= CONFIRMATION_MILLIS;
-        // The source may have changed only what is not copied. It responds with that at once until the copy is
-        // confirmed at a later revision.
+        // The source may have changed only data that is not copied. It then responds at once to every request,
+        // until a later revision is stored in the copy. The pause prevents a busy loop.
         long pauseMillis = entries.isEmpty() && reached.revision() == before.revision() ? 0 : CHANGES_PAUSE_MILLIS;
         return writer.compare(name, copy -> new CopyComparison().changes(copy, entries))
                 .thenCompose(changes -> writeIf(isConfirmationDue || !changes.isEmpty(), known, reached, changes))

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/// Follows the configured data centres, each at its own pace: a slow one delays no other.
+/// Runs a [DatacenterFollower] for each configured data centre. The followers are independent, so a
+/// slow data centre does not delay the others.
 public final class DatacenterFollowers implements Controller {
     public static final ControllerSpec SPEC = new ControllerSpec(
             "datacenter-followers", ControllerSpec.Placement.LEADER_PROPOSING, DatacenterFollowers::new);
@@ -20,7 +21,8 @@ public final class DatacenterFollowers implements Controller {
     private final ControllerContext context;
     private final RemoteRegistries sources;
 
-    /// The data centres without a follower: all at first, and later those whose follower has failed.
+    /// The data centres that have no running follower. At first these are all of them, and later
+    /// those whose follower has failed.
     private final List<String> unfollowed;
 
     private DatacenterFollowers(ControllerContext context) {
@@ -54,13 +56,14 @@ public final class DatacenterFollowers implements Controller {
                 }));
     }
 
-    /// The copy of one registry must not stop to follow its source because of one response.
+    /// Starts a new follower after a delay, so that one bad response does not stop the copying for
+    /// good.
     private void restart(String name, Throwable failure) {
         context.schedule(FAILURE_MILLIS, () -> {
             unfollowed.add(name);
             context.wake();
         });
-        // The context counts and logs the failure of a task.
+        // Rethrow the failure in a task, so that the context counts and logs it.
         context.execute(() -> {
             throw failure instanceof CompletionException wrapped ? wrapped : new CompletionException(failure);
         });

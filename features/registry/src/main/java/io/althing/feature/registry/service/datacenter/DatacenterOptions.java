@@ -19,10 +19,11 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/// The data centre of this cluster, and the clusters that it follows. Messages of an
-/// [IllegalArgumentException] continue a sentence that begins with the flag.
+/// The settings for data centres: the name of this cluster's data centre, and the clusters that it
+/// follows. The message of an [IllegalArgumentException] from the parsers continues a sentence that
+/// begins with the name of the flag.
 ///
-/// @param followed ordered by name
+/// @param followed the followed data centres, ordered by name
 record DatacenterOptions(String name, List<FollowedDatacenter> followed) {
     private static final int PORT = 2379;
     private static final int CONSUL_PORT = 8500;
@@ -35,14 +36,16 @@ record DatacenterOptions(String name, List<FollowedDatacenter> followed) {
         followed = List.copyOf(followed);
     }
 
-    /// What protocols need to know of them.
+    /// Returns the part of these settings that protocols need.
     Datacenters forProtocols() {
         var others = new TreeMap<String, Datacenters.Other>();
         followed.forEach(each -> others.put(each.name(), new Datacenters.Other(each.consulUrl(), each.authorities())));
         return new Datacenters(name, others);
     }
 
-    /// @throws IOException if the cluster would follow itself, or send a password unencrypted
+    /// Checks the settings against each other.
+    ///
+    /// @throws IOException if the cluster would follow itself, or would send a password unencrypted
     void check(boolean isPlaintextAllowed) throws IOException {
         for (FollowedDatacenter each : followed) {
             if (each.name().equals(name)) {
@@ -121,7 +124,8 @@ record DatacenterOptions(String name, List<FollowedDatacenter> followed) {
         return byName;
     }
 
-    /// The parser's messages quote the file, which has passwords.
+    /// Parses a YAML file. The parser's own error message is not shown, because it quotes the file,
+    /// which contains passwords.
     private static @Nullable Object yaml(Path file) {
         try {
             return new Load(LoadSettings.builder().build()).loadFromString(Files.readString(file));
@@ -155,7 +159,7 @@ record DatacenterOptions(String name, List<FollowedDatacenter> followed) {
                 + "\" where host:port, http://host:port or https://host:port is expected");
     }
 
-    /// One data centre in a file.
+    /// The section for one data centre in the YAML file.
     private record Section(String place, @Nullable Object value) {
         FollowedDatacenter read(String name) {
             if (!(value instanceof Map<?, ?> entries)) {

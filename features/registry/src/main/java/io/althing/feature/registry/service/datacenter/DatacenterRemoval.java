@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Removes the copies of data centres that are not followed any more.
+/// Removes the copies of data centres that are no longer in `--follow-datacenters`.
 public final class DatacenterRemoval implements Controller {
-    /// While an operator restarts one member after the other, they have different settings.
+    /// How long such a copy is kept. It is not removed at once, because members have different
+    /// settings during a rolling restart.
     private static final Duration KEPT = Duration.ofHours(1);
 
     public static final ControllerSpec SPEC = ControllerSpec.atLeader(
@@ -31,8 +32,8 @@ public final class DatacenterRemoval implements Controller {
     private final Duration kept;
     private final CopyWriter writer;
 
-    /// @param followed the names in the settings of this member
-    /// @param kept how long a copy stays after its last confirmation
+    /// @param followed the names of the data centres in this member's settings
+    /// @param kept how long a copy is kept after it was last confirmed to be current
     DatacenterRemoval(ControllerContext context, List<String> followed, Duration kept) {
         this.context = context;
         this.followed = followed;

@@ -6,16 +6,17 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Another cluster whose services are copied.
+/// The settings for connecting to another cluster whose services are copied.
 ///
-/// @param name of its data centre, in lower case
-/// @param endpoints of its members: `http` or `https` with host and port
-/// @param login the user in that cluster; null for none
-/// @param authorities those that its certificates must be from, PEM; null for those of the JDK
-/// @param certificate shown to it, PEM; null for none
-/// @param key of the certificate, PEM
-/// @param consulUrl where it serves Consul's HTTP API, for requests that are passed on; null if they
-///     cannot be
+/// @param name the name of its data centre, in lower case
+/// @param endpoints the `http` or `https` URLs of its members, with host and port
+/// @param login the user and password in that cluster; null to connect without a login
+/// @param authorities a PEM file with the certificate authorities to trust; null to trust those of
+///     the JDK
+/// @param certificate a PEM file with the client certificate to present; null for none
+/// @param key a PEM file with the private key of that certificate
+/// @param consulUrl the URL of its Consul HTTP API, to which requests are forwarded; null if
+///     requests cannot be forwarded
 record FollowedDatacenter(
         String name,
         List<URI> endpoints,

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/// The connections to the clusters of other data centres. Any thread.
+/// Holds the connections to the clusters of other data centres. Thread-safe.
 public final class RemoteClusters implements RemoteRegistries, AutoCloseable {
     public static final ProtocolSetting<String> NAME = new ProtocolSetting<>(
             "datacenter",
@@ -40,13 +40,15 @@ public final class RemoteClusters implements RemoteRegistries, AutoCloseable {
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
     private static final int RESPONSE_BYTES_MAX = 64 << 20;
 
-    /// By the name of the data centre. Does not change after the start.
+    /// The connections, keyed by the name of the data centre. The map does not change after
+    /// startup.
     private final Map<String, Rpc> connections = new TreeMap<>();
 
     private RemoteClusters() {}
 
-    /// Provides the data centres of the settings to the controllers, and the name of this one to all
-    /// protocols. Each connection is made with its first request, and is closed with the context.
+    /// Reads the settings, and provides the connections to the controllers and the data centres'
+    /// names to all protocols. Each connection is opened by its first request, and is closed with
+    /// the context.
     ///
     /// @throws IOException if a password would be sent unencrypted, or a certificate cannot be read
     public static void provide(ProtocolContext context, ProtocolSettings settings) throws IOException {

@@ -1,4 +1,4 @@
-/// Follows the service registries of other clusters.
+/// Keeps the local copies of other clusters' service registries up to date.
 @NullMarked
 package io.althing.feature.registry.service.datacenter;
 

@@ -12,18 +12,22 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What one member does for the checks. A check of loopback is right only on one machine: on a
-/// member's node, that member runs it. All others are divided by [Distribution].
+/// The health checks that one member is responsible for. A check whose target is a loopback address
+/// is meaningful on only one machine. If it is registered on a member's node, that member runs it.
+/// All other checks are divided among the members by [Distribution].
 ///
 /// @param toRun the checks that this member runs
-/// @param stranded the checks that no member can run, and that this one reports as critical
+/// @param stranded the checks that no member can run, and that this member reports as critical
 record Assignment(List<Check> toRun, List<Stranded> stranded) {
     static final Assignment NONE = new Assignment(List.of(), List.of());
 
-    /// The start of the output of a stranded check.
+    /// The prefix of the output of a check that no member can run.
     static final String NOT_RUN = "The check is not run: ";
 
-    /// @param owner the member that must run it; null if its node is not that of a member
+    /// A check of a loopback address that no member can run.
+    ///
+    /// @param owner the member that would have to run it; null if the check's node is not that of a
+    ///     member
     record Stranded(CheckId id, @Nullable MemberView owner) {
         String output() {
             return NOT_RUN
@@ -35,7 +39,9 @@ record Assignment(List<Check> toRun, List<Stranded> stranded) {
         }
     }
 
-    /// @param runners the ids of the members that run checks now
+    /// Computes the assignment of the member `self`.
+    ///
+    /// @param runners the ids of the members that currently run checks
     static Assignment of(long self, List<Check> checks, List<Long> runners, List<MemberView> members) {
         if (!runners.contains(self)) {
             return NONE;

@@ -4,7 +4,7 @@ import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What [MemberChecks] does at this member. Any thread.
+/// The metrics of the health checks that [MemberChecks] runs on this member. Thread-safe.
 public final class CheckMetrics implements MetricsSource {
     final LongAdder runs = new LongAdder();
     volatile int checks;

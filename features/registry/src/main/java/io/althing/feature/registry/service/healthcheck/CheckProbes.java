@@ -4,11 +4,13 @@ import io.althing.feature.registry.service.healthcheck.probe.CheckResult;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import java.util.function.Consumer;
 
-/// Finds out the health of the targets of checks: over the network, or in the simulator.
+/// Probes the targets of health checks. The real implementation uses the network; the simulator has
+/// its own.
 @FunctionalInterface
 public interface CheckProbes {
-    /// Runs a check once, of a kind that connects to a target or runs a script. Does not block.
+    /// Runs a check once, without blocking. The check must be of a kind that connects to a target
+    /// or runs a script.
     ///
-    /// @param reply called once, on any thread
+    /// @param reply is called once with the result, on any thread
     void run(CheckDefinition definition, Consumer<CheckResult> reply);
 }

@@ -6,16 +6,18 @@ import io.althing.feature.registry.state.model.CheckId;
 import io.althing.feature.registry.state.model.Health;
 import org.jspecify.annotations.Nullable;
 
-/// Where results go to: the registry, or what an agent knows of it.
+/// The registry as a [CheckSchedule] sees it: the source of checks and the destination of their
+/// results. On an agent, it is the agent's own view of the registry.
 public interface CheckRegistry {
-    /// The check as it is registered now; null if it was removed.
+    /// Returns the check as it is registered now, or null if it was removed.
     @Nullable
     Check check(CheckId id);
 
-    /// The health of an instance with all of its checks, for a check of the kind ALIAS. Critical if it
-    /// does not exist.
+    /// Evaluates a check of the kind `ALIAS`: returns the combined health of the instance or node
+    /// that the check refers to. The result is critical if that instance or node does not exist.
     CheckResult alias(Check check);
 
-    /// Reports another health or output. A report that gets lost is repeated after the next run.
+    /// Reports a changed health or output. If the report is lost, it is sent again after a later
+    /// run of the check.
     void report(CheckId id, Health health, String output);
 }

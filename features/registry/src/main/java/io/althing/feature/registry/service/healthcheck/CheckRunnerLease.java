@@ -14,7 +14,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/// Keeps this member among those that run checks, with a lease, while there are checks to run.
+/// Registers this member as one that runs health checks, and renews the lease of that registration.
+/// The member has the lease only while there are checks to run.
 public final class CheckRunnerLease implements Controller {
     public static final ControllerSpec SPEC = ControllerSpec.atEveryMember("health-check-lease", CheckRunnerLease::new);
 
@@ -25,7 +26,7 @@ public final class CheckRunnerLease implements Controller {
     private final Member member;
     private final MemberCheckRegistry registry;
 
-    /// 0 while there are no checks.
+    /// The id of this member's lease; 0 while there are no checks to run.
     private long lease;
 
     private long renewedNanos;
@@ -45,7 +46,8 @@ public final class CheckRunnerLease implements Controller {
         return lease == 0 ? 0 : RENEWAL_MILLIS - TimeUnit.NANOSECONDS.toMillis(context.nanoTime() - renewedNanos);
     }
 
-    /// Does not wait for the renewal: one that gets lost must not delay the next.
+    /// Starts a renewal of the lease, or revokes the lease if there are no checks. It does not wait
+    /// for the renewal, so that a lost renewal does not delay the next one.
     @Override
     public CompletionStage<Long> reconcile(long nowMillis) {
         if (registry.read(RegistryView::hasChecksToRun)) {
@@ -58,7 +60,8 @@ public final class CheckRunnerLease implements Controller {
         return Controller.next(0);
     }
 
-    /// Grants the lease first, and again if it has expired, as after a pause of this process.
+    /// Renews the lease. If the lease does not exist yet, or has expired during a pause of this
+    /// process, grants it and registers this member again.
     private void renew(long id) {
         long self = member.status().memberId();
         var runChecks = new RegistryOperation.RunChecks(self, id);
@@ -69,7 +72,7 @@ public final class CheckRunnerLease implements Controller {
                         Background.logFailure(context.<CommandResult>ask(reply -> member.write(grant, reply))
                                 .thenRun(() -> Background.logFailure(registry.write(runChecks))));
                     } else if (!registry.read(RegistryView::checkRunners).contains(self)) {
-                        // The write after the grant was lost, as when the leader changed.
+                        // The registration after the grant was lost, for example because the leader changed.
                         Background.logFailure(registry.write(runChecks));
                     }
                 }));

@@ -14,15 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/// Runs checks again and again, and reports what has changed. Any thread.
+/// Runs health checks periodically, and reports changes of their results. Thread-safe.
 public final class CheckSchedule implements AutoCloseable {
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
 
-    /// Each check more adds this time to the one in which the first runs are spread, so that one check
-    /// begins at once, and 10,000 within 10 s.
+    /// The first runs of new checks are spread over a period of this length per check. For example,
+    /// a single check starts at once, and 10,000 checks start within 10 s.
     private static final long SPREAD_NANOS = 1_000_000;
 
-    /// Output often contains a time or a counter. It must not cause a log entry after each run.
+    /// The minimum interval between reports in which only the output has changed. Output often
+    /// contains a time or a counter, which must not cause a log entry after every run.
     private static final long OUTPUT_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
 
     private final CheckRegistry registry;
@@ -33,7 +34,7 @@ public final class CheckSchedule implements AutoCloseable {
     @GuardedBy("this")
     private final Map<CheckId, Repetition> repetitions = new HashMap<>();
 
-    /// The time of a schedule: that of a controller, or that of an agent.
+    /// The clock and the timer of a schedule, which a controller or an agent provides.
     public interface Timers {
         long nanoTime();
 
@@ -48,8 +49,8 @@ public final class CheckSchedule implements AutoCloseable {
         this.random = random;
     }
 
-    /// Runs these checks from now on, and no others. Those that had the same definition before keep
-    /// their times and counts.
+    /// Replaces the set of checks that are run. A check whose definition has not changed keeps its
+    /// schedule and its counts of successes and failures.
     public synchronized void setChecks(Collection<Check> checks) {
         Map<CheckId, Repetition> before = new HashMap<>(repetitions);
         repetitions.clear();
@@ -72,7 +73,8 @@ public final class CheckSchedule implements AutoCloseable {
         setChecks(List.of());
     }
 
-    /// One check. Its steps follow each other, so only the end needs care.
+    /// The periodic runs of one check. Its steps never overlap, so only `isEnded` is accessed
+    /// concurrently.
     private final class Repetition {
         private final CheckId id;
         private final CheckDefinition definition;
@@ -99,7 +101,8 @@ public final class CheckSchedule implements AutoCloseable {
             timers.schedule(dueNanos - timers.nanoTime(), () -> attempt(this::run));
         }
 
-        /// A step fails while a member installs a snapshot. That must not end the check.
+        /// Runs a step, and schedules the next run even if the step throws. Steps fail while a
+        /// member installs a snapshot, and that must not stop the check for good.
         private void attempt(Runnable step) {
             try {
                 step.run();
@@ -136,7 +139,7 @@ public final class CheckSchedule implements AutoCloseable {
                 outputNanos = now;
                 registry.report(id, health, result.output());
             }
-            // Runs that took longer than the interval are not made up for.
+            // If a run took longer than the interval, skip the runs that were missed.
             dueNanos += intervalNanos * Math.max(1, Math.ceilDiv(now - dueNanos, intervalNanos));
             schedule();
         }

@@ -8,7 +8,9 @@ import java.util.List;
 final class Distribution {
     private Distribution() {}
 
-    /// @param members ids, at least one
+    /// Returns the id of the member that runs the check.
+    ///
+    /// @param members the ids of the candidates; must not be empty
     static long memberFor(CheckId check, List<Long> members) {
         long hash =
                 check.node().hashCode() * 0x1_0000_0001L ^ (long) check.name().hashCode() << Short.SIZE;
@@ -21,7 +23,8 @@ final class Distribution {
         return best;
     }
 
-    /// Spreads each bit over all others, as in SplitMix64.
+    /// Mixes the bits of a value, as SplitMix64 does, so that each input bit affects all output
+    /// bits.
     private static long mixed(long value) {
         long mixed = value + 0x9e3779b97f4a7c15L;
         mixed = (mixed ^ mixed >>> 30) * 0xbf58476d1ce4e5b9L;

@@ -3,15 +3,17 @@ package io.althing.feature.registry.service.healthcheck;
 import io.althing.feature.registry.state.model.CheckDefinition;
 import io.althing.feature.registry.state.model.Health;
 
-/// Counts successes and failures in a row, so that one lost packet does not make an instance critical.
-/// For one thread at a time.
+/// Counts the consecutive successes and failures of a check, so that one lost packet does not make
+/// an instance critical. Not thread-safe.
 final class HealthCounts {
     private int successes;
     private int failures;
 
-    /// @param result of the last run; a warning is a success
-    /// @param current health in the registry
-    /// @return the health that the check has now
+    /// Counts the result of one run.
+    ///
+    /// @param result the result of the run; a warning counts as a success
+    /// @param current the check's health in the registry
+    /// @return the health that the check should have now
     Health count(Health result, Health current, CheckDefinition definition) {
         if (result != Health.CRITICAL) {
             successes++;
@@ -23,7 +25,7 @@ final class HealthCounts {
         if (failures >= definition.failuresBeforeCritical()) {
             return Health.CRITICAL;
         }
-        // Critical stays critical: another member, which ran the check before, may have counted more.
+        // A critical check stays critical: the member that ran it before may have counted more failures.
         return failures >= definition.failuresBeforeWarning() && current == Health.PASSING ? Health.WARNING : current;
     }
 }

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated registry, through one member.
+/// Gives the controllers of one member access to the replicated registry.
 record MemberCheckRegistry(ControllerContext context) implements CheckRegistry {
     <T> T read(Function<RegistryView, T> read) {
         return context.read(RegistryModule.MACHINE, keys -> read.apply(new RegistryView(keys)));

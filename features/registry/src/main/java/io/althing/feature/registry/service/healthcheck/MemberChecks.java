@@ -20,26 +20,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Runs this member's share of the registry's checks. Each check is run by one of the members that
-/// renew a [CheckRunnerLease]; when a member fails, the others take its checks over as soon as the lease
-/// ends. See [Assignment] for the exceptions.
+/// Runs this member's share of the registry's health checks. Each check is run by one of the
+/// members that hold a [CheckRunnerLease]. When a member fails, the others take over its checks as
+/// soon as its lease ends. See [Assignment] for the exceptions.
 public final class MemberChecks implements Controller, CheckSchedule.Timers {
     public static final ControllerSpec SPEC = ControllerSpec.atEveryMember("health-checks", MemberChecks::new);
 
-    /// The most checks that a member runs, or reports as not run, at the same time.
+    /// The maximum number of checks that a member runs, or reports as not run, at the same time.
     @Limit(of = "health checks that a member runs at the same time", beyond = "the others wait")
     public static final int RUNS_MAX = 1_000;
 
-    /// No watch reports a change of the members, or of their health.
+    /// The polling interval. Polling is needed because no watch reports changes of the members or
+    /// of their health.
     private static final long ROUND_MILLIS = 1_500;
 
-    /// Many checks are often registered together.
+    /// The minimum pause after a new assignment, because many checks are often registered together.
     private static final long PAUSE_MILLIS_MIN = 50;
 
-    /// Reading the checks takes at most this part of the time of the scheduler, however often they change.
+    /// After a new assignment, the controller pauses this many times as long as the assignment
+    /// took. So assignments use only a small part of the scheduler's time, however often the checks
+    /// change.
     private static final int PAUSE_FACTOR = 20;
 
-    /// What an assignment depends on.
+    /// The inputs of an assignment. It is recomputed when they change.
     private record Basis(long revisionOfChecks, List<Long> runners, List<Member.MemberView> members) {}
 
     private final ControllerContext context;
@@ -84,7 +87,8 @@ public final class MemberChecks implements Controller, CheckSchedule.Timers {
         return paused;
     }
 
-    /// A member without a lease may be about to get its first one, so the leader must miss it, too.
+    /// Reports the checks that no member can run as critical. A member without a lease may be about
+    /// to get its first one, so its checks are reported only if the leader also considers it down.
     private void reportStranded(ClusterHealth health) {
         assignment.stranded().stream()
                 .filter(each ->

@@ -25,25 +25,28 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 
-/// Reports the [MemberCheck] of each member by whether that member responds to the messages of consensus,
-/// and takes members that were removed from the cluster out of the registry.
+/// Reports the health of each member's [MemberCheck], based on whether that member responds to Raft
+/// messages. It also deletes from the registry the members that were removed from the cluster.
 ///
-/// A lease that each member renews would not do: a renewal waits for the apply thread and an expiry
-/// does not, so a stall would end the sessions of members that run.
+/// A lease that each member renews would not work here. A renewal waits for the apply thread, but
+/// an expiry does not. So a stall of that thread would end the sessions on members that are still
+/// running.
 public final class MemberLiveness implements Controller {
     public static final ControllerSpec SPEC =
             new ControllerSpec("member-liveness", ControllerSpec.Placement.LEADER_PROPOSING, MemberLiveness::new);
 
     private static final long ROUND_MILLIS = 1_000;
 
-    /// About the time in which Consul's gossip declares a server failed. It is counted in rounds of
-    /// one term, so a time in which this member was paused or did not lead counts against no member.
+    /// The number of rounds after which a silent member is reported as failed. It is about the time
+    /// that Consul's gossip takes. Rounds of one leadership term are counted instead of time, so no
+    /// member is blamed for a period in which this member was paused or was not the leader.
     private static final int SILENT_ROUNDS_MAX = 10;
 
     private final ControllerContext context;
     private final MemberCheckRegistry registry;
 
-    /// By node: in how many rounds in a row its member was silent.
+    /// The number of consecutive rounds in which each member was silent, keyed by the name of its
+    /// node.
     private Map<String, Integer> silentRounds = Map.of();
 
     private MemberLiveness(ControllerContext context) {
@@ -51,7 +54,8 @@ public final class MemberLiveness implements Controller {
         this.registry = new MemberCheckRegistry(context);
     }
 
-    /// Nothing is watched, as each pass counts as a round.
+    /// Polls until a member has a check. This controller watches nothing, because each pass counts
+    /// as a round and so must not be triggered early.
     @Override
     public long waitMillis(long nowMillis) {
         return registry.read(this::memberChecks).isEmpty() ? ROUND_MILLIS : 0;
@@ -70,8 +74,8 @@ public final class MemberLiveness implements Controller {
         });
     }
 
-    /// A member that was removed from the cluster would stay critical for ever. Its node stays while
-    /// clients' instances are on it.
+    /// Returns the requests that delete former members from the registry, where they would
+    /// otherwise stay critical forever. The node is kept if clients have instances on it.
     private List<RegistryRequest> removals(RegistryView view) {
         List<String> members =
                 context.member().members().stream().map(Member.MemberView::name).toList();
@@ -91,7 +95,7 @@ public final class MemberLiveness implements Controller {
     }
 
     private List<Check> memberChecks(RegistryView view) {
-        // The instances name the members that were removed from the cluster, too.
+        // Include the nodes of the member instances, to find former members too.
         Set<String> nodes = new TreeSet<>();
         view.instances(MemberCheck.INSTANCE)
                 .forEach(each -> nodes.add(each.value().definition().id().node()));

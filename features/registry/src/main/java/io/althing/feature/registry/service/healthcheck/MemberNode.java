@@ -26,17 +26,18 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
-/// Keeps the node of this member in the registry, with the check and the service that Consul's
-/// clients expect of a server: see [MemberCheck]. Writes only what is missing or different, and nothing
-/// before the first client comes to one of the members: etcd's clients expect a new cluster at
-/// revision 1.
+/// Registers this member as a node, with the check and the service that Consul's clients expect of
+/// a server: see [MemberCheck]. It writes only if the registration is missing or different. It
+/// writes nothing until the first Consul client contacts a member, because etcd's clients expect a
+/// new cluster to be at revision 1.
 public final class MemberNode implements Controller {
     public static final ControllerSpec SPEC = ControllerSpec.atEveryMember("member-node", MemberNode::new);
 
     private static final long PATIENCE_MILLIS = 10_000;
     private static final long RETRY_MILLIS = 200;
 
-    /// No watch reports a change of the member's address.
+    /// The polling interval. Polling is needed because no watch reports a change of the member's
+    /// address.
     private static final long REPEAT_MILLIS = 2_000;
 
     private final ControllerContext context;
@@ -51,8 +52,8 @@ public final class MemberNode implements Controller {
         registration.wake = context::wake;
     }
 
-    /// Starts with the first client, or when another member has registered its node, or this one before a
-    /// restart.
+    /// Delays the registration until a client arrives, or until the registry already has the node
+    /// of a member. That may be another member, or this member before a restart.
     @Override
     public long waitMillis(long nowMillis) {
         if (registration.settings == null) {
@@ -80,7 +81,7 @@ public final class MemberNode implements Controller {
         }
         Check check = registry.check(new CheckId(node.name(), MemberCheck.NAME));
         if (check == null || check.health() == Health.CRITICAL) {
-            // Sessions cannot be made until the leader has reported that this member is back.
+            // Clients cannot create sessions until the leader has reported that this member is alive again.
             return Controller.next(RETRY_MILLIS);
         }
         endWaiting();
@@ -128,7 +129,7 @@ public final class MemberNode implements Controller {
         return new Node(status.name(), id, address, addresses, given.labels());
     }
 
-    /// Where other members reach this one.
+    /// Returns the URL at which the other members reach this member.
     private URI peerUrl() {
         long id = context.member().status().memberId();
         return context.member().members().stream()

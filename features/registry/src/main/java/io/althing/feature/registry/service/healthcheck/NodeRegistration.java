@@ -5,33 +5,36 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// What the protocols of one member tell its [MemberNode]. Any thread.
+/// Lets the protocols of a member control when and how [MemberNode] registers the member's node.
+/// Thread-safe.
 public final class NodeRegistration {
     record Settings(String id, SortedMap<String, String> labels) {}
 
     final CompletableFuture<Void> done = new CompletableFuture<>();
 
-    /// Null at a member that does not serve Consul's API.
+    /// The settings of the node; null if this member does not serve Consul's API.
     volatile @Nullable Settings settings;
 
     volatile boolean isRequested;
     volatile Runnable wake = () -> {};
 
-    /// Returns the registration of a member.
+    /// Returns the instance that all protocols of a member share.
     public static NodeRegistration of(ProtocolContext context) {
         return context.shared(NodeRegistration.class, _ -> new NodeRegistration());
     }
 
-    /// Says that this member serves Consul's API, and so has a node.
+    /// Declares that this member serves Consul's API, and therefore has a node.
     ///
-    /// @param id a UUID; empty for one that is made of the member's id
+    /// @param id the UUID of the node; empty to derive it from the ids of the cluster and the
+    ///     member
     public void enable(String id, SortedMap<String, String> labels) {
         settings = new Settings(id, labels);
         wake.run();
     }
 
-    /// Says that a client has come. The result completes when the node is registered and its check passes,
-    /// or after 10 s; at once without [#enable].
+    /// Requests the registration of the node because a client has arrived. The future completes
+    /// when the node is registered and its check passes, or after 10 s. It completes at once if
+    /// [#enable] was not called.
     public CompletableFuture<Void> request() {
         if (settings == null) {
             return CompletableFuture.completedFuture(null);

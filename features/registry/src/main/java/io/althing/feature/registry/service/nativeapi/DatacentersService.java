@@ -43,7 +43,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// althing.v1.Datacenters.
+/// Implements the gRPC service `althing.v1.Datacenters`. It lists the followed data centres, and
+/// lets other clusters copy this cluster's registry.
 public final class DatacentersService extends DatacentersGrpc.DatacentersImplBase {
     private static final long WAIT_MILLIS_MAX = 30_000;
     private static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
@@ -104,7 +105,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
                 }));
     }
 
-    /// Reads on behalf of one caller.
+    /// Serves one `ReadRegistry` call on behalf of its caller.
     private final class Reading {
         private final Caller caller;
         private final WaitingCall<ReadRegistryResponse> call;
@@ -114,14 +115,16 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
             this.call = call;
         }
 
-        /// Returns a page of the list if one is due; else the response that says that nothing has changed.
+        /// Returns a page of the complete list if the caller needs the list. Otherwise returns a
+        /// response without changes, which is sent if nothing changes while the call waits.
         ReadRegistryResponse first(KeyspaceView keys, ReadRegistryRequest request) {
             var auth = context.member().store().auth();
             long known = request.getKnownRevision();
             ReadRegistryResponse unchanged = ReadRegistryResponse.newBuilder()
                     .setCluster(context.member().status().clusterId())
                     .setDatacenter(Datacenters.of(context).local())
-                    // From before it reads: after a change meanwhile, the next request begins a list.
+                    // Taken before the read, so that a concurrent change of permissions causes a new list next
+                    // time.
                     .setPermissions(auth.isEnabled() ? auth.revision() : 0)
                     .setRevision(known)
                     .setOperations(encode(List.of()))
@@ -129,9 +132,10 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
             boolean isListDue = request.hasAfter()
                     || known <= 0
                     || request.getKnownCluster() != unchanged.getCluster()
-                    // What the caller may not read any more has to leave its copy.
+                    // After a change of permissions, entries that the caller may no longer read must leave its
+                    // copy.
                     || request.hasKnownPermissions() && request.getKnownPermissions() != unchanged.getPermissions()
-                    // A cluster that was restored from a backup may not have reached the revision again.
+                    // A cluster that was restored from a backup may be behind the caller's revision.
                     || known > keys.revision();
             InstanceId after = request.hasAfter() ? InstanceMessages.id(request.getAfter()) : null;
             return isListDue ? page(keys, unchanged, after) : unchanged;
@@ -142,7 +146,7 @@ public final class DatacentersService extends DatacentersGrpc.DatacentersImplBas
             UnaryOperator<ReadRegistryResponse> timed = response -> response.toBuilder()
                     .setWaitedMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos))
                     .build();
-            // Linearizable again: a member that has lost its cluster must not confirm an old state.
+            // Read linearizably again: a member that is cut off must not confirm an old state as current.
             call.setTimeout(
                     Math.clamp(waitMillis, 1, WAIT_MILLIS_MAX),
                     () -> Background.logFailure(

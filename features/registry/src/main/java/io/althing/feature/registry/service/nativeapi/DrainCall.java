@@ -20,14 +20,15 @@ import io.althing.store.module.KeyspaceView;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
-/// Waits until all members have confirmed that their subscribers know that an instance is draining.
+/// Serves a `Drain` call. It waits until every member has confirmed that its subscribers know that
+/// the instance is draining.
 final class DrainCall implements Observer<List<Long>> {
     private final Member member;
     private final StateAccess<RegistryRequest> registry;
     private final InstanceId id;
     private final WaitingCall<DrainInstanceResponse> call;
 
-    /// To be created within the call's handler.
+    /// Must be called from the gRPC handler of the call.
     DrainCall(ProtocolContext context, InstanceId id, StreamObserver<DrainInstanceResponse> call) {
         this.member = context.member();
         this.registry = context.access(RegistryModule.MACHINE);
@@ -35,9 +36,9 @@ final class DrainCall implements Observer<List<Long>> {
         this.call = context.waitingCalls().movable(call, member.metrics().conditionWaits);
     }
 
-    /// To be called once the instance is draining.
+    /// Starts waiting for the confirmations. Call this once the instance's state is `DRAINING`.
     ///
-    /// @param waitMillis 0 does not wait
+    /// @param waitMillis the time limit; 0 responds at once
     void start(Caller caller, long waitMillis) {
         List<Long> missing = registry.readNow(this::missing);
         if (waitMillis <= 0 || missing.isEmpty()) {

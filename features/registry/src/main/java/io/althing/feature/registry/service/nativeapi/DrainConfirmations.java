@@ -23,26 +23,28 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Notes in the registry that all [Subscribers] of this member know that an instance is draining.
+/// Writes this member's confirmation of a drain to the registry, once all its [Subscribers] know
+/// that the instance is draining.
 public final class DrainConfirmations implements Controller, ChangeFeed.Listener {
     public static final ControllerSpec SPEC =
             ControllerSpec.atEveryMember("drain-confirmations", DrainConfirmations::new);
 
-    /// A client whose connection broke gets the list from another member within this time, if at all.
+    /// How long confirmations are delayed after a subscription was lost. If its client reconnects
+    /// at all, it gets the current list from another member within this time.
     private static final long LOST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long LOST_CHECK_MILLIS = 250;
 
-    /// @param revision of the change to this state
+    /// @param revision the revision at which the instance began draining
     private record Draining(String service, long revision) {}
 
     private final ControllerContext context;
     private final Subscribers subscribers;
 
-    /// When the last subscription of a service was lost.
+    /// The time at which each service last lost a subscription.
     private final Map<String, Long> lostNanos = new TreeMap<>();
 
-    /// The draining instances that this member has not confirmed.
+    /// The draining instances that this member has not confirmed yet.
     private final Map<InstanceId, Draining> draining = new LinkedHashMap<>();
 
     private DrainConfirmations(ControllerContext context) {

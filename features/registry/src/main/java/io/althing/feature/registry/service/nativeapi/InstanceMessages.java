@@ -18,10 +18,10 @@ import java.util.Collections;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
-/// Converts the registry's records from and to messages.
+/// Converts between the registry's records and their gRPC messages.
 final class InstanceMessages {
-    /// Programs without a node of their own are on one node per service, so that the permission for a
-    /// service is enough.
+    /// The prefix of the names of shared nodes. Programs without a node of their own share one node
+    /// per service, so that they need only the permission for the service.
     private static final String PROGRAMS = "sdk-";
 
     private static final int WEIGHT_MAX = 65_535;
@@ -30,7 +30,8 @@ final class InstanceMessages {
 
     private final LongUnaryOperator ageMillis;
 
-    /// @param ageMillis returns how old a revision is, as far as this member knows
+    /// @param ageMillis returns the age of a revision in milliseconds, as far as this member knows
+    ///     it
     InstanceMessages(LongUnaryOperator ageMillis) {
         this.ageMillis = ageMillis;
     }
@@ -117,7 +118,10 @@ final class InstanceMessages {
         };
     }
 
-    /// @param number counts the checks of the instance, from 1; 0 for what its program reports
+    /// Returns the id of one of an instance's checks.
+    ///
+    /// @param number the number of the check, counted from 1; 0 for the check that holds the health
+    ///     which the program reports itself
     static CheckId checkId(InstanceId instance, int number) {
         String name = "service:" + instance.name();
         return new CheckId(instance.node(), number == 0 ? name : name + ":" + number);
@@ -157,7 +161,7 @@ final class InstanceMessages {
         return message(registered.value(), registered.createRevision());
     }
 
-    /// @param createRevision when it was registered
+    /// @param createRevision the revision at which the instance was registered
     io.althing.api.v1.ServiceInstance message(ServiceInstance instance, long createRevision) {
         Instance definition = instance.definition();
         return io.althing.api.v1.ServiceInstance.newBuilder()
@@ -178,7 +182,7 @@ final class InstanceMessages {
                 .build();
     }
 
-    /// Returns the node for the instances of a service that name none.
+    /// Returns the name of the node that a service's instances share if they specify no node.
     static String sharedNode(String service) {
         return PROGRAMS + service;
     }

@@ -30,10 +30,10 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One subscription: sends the instances of a service, then what changes. A client that does not read
-/// for a while gets the last change of each instance when it reads again.
+/// Serves one `Subscribe` stream: it sends the instances of a service, and then their changes.
+/// While the client does not read, only the latest change of each instance is kept for it.
 final class InstanceSubscription implements StreamObserver<SubscribeRequest>, ChangeFeed.Listener {
-    /// An estimate of the objects around a change.
+    /// The estimated memory overhead of one buffered change.
     private static final long EVENT_BYTES = 256;
 
     private final ProtocolContext context;
@@ -42,7 +42,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     private final Caller caller;
     private final ServerCallStreamObserver<SubscribeResponse> out;
 
-    /// Not sent yet, at most one per instance.
+    /// The changes that have not been sent yet, at most one for each instance.
     private final Map<Bytes, KeyEvent> changes = new LinkedHashMap<>();
 
     private volatile String service = "";
@@ -74,8 +74,9 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         out.setOnReadyHandler(this::send);
     }
 
-    /// Equal for subscriptions that wait for the same confirmations. Only those of this data centre
-    /// delay a drain here.
+    /// Returns the key under which [Subscribers] groups this subscription. For a local service, it
+    /// is the service's name. A subscription to another data centre has a different key, so that it
+    /// does not delay a local drain.
     String group() {
         return registry.isCopy() ? service + '\0' + registry.datacenter() : service;
     }
@@ -93,7 +94,8 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         return message.build();
     }
 
-    /// The client uses the state of this revision, or a later one.
+    /// Returns the highest revision that the client has confirmed. The client uses the state of
+    /// this revision or a later one.
     long confirmedRevision() {
         return confirmedRevision;
     }
@@ -114,14 +116,14 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
             fail(Reason.INVALID.because("'" + datacenter + "' is not the name of a data centre"));
             return;
         }
-        // One that was not copied yet has no instances. They follow once they are here.
+        // A data centre that has not been copied yet has no instances. They are sent when they arrive.
         registry = datacenter.isEmpty()
                         || datacenter.equals(Datacenters.of(context).local())
                 ? RegistryLocation.LOCAL
                 : RegistryLocation.copyOf(datacenter);
 
         service = request.getService();
-        // Before it reads the instances: from now on it delays the confirmation that one is draining.
+        // Register before reading the instances, so that no drain is confirmed without this subscriber.
         subscribers.add(this);
         var permission = permission();
         access().read(caller, permission, consistencyOf(registry), keys -> first(keys, request))
@@ -138,7 +140,8 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         return null;
     }
 
-    /// A copy is old anyway, and can be read without a leader.
+    /// Returns the consistency for reading a registry. A copy of another data centre lags behind
+    /// anyway, so it is read locally, which also works without a leader.
     static Consistency consistencyOf(RegistryLocation location) {
         return location.isCopy() ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE;
     }
@@ -150,7 +153,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     private SubscribeResponse first(KeyspaceView keys, SubscribeRequest request) {
         long cluster = context.member().status().clusterId();
         long known = request.getKnownRevision();
-        // A cluster that was restored from a backup may not have reached the revision again.
+        // A cluster that was restored from a backup may be behind the client's revision.
         boolean isKnown = known > 0 && known <= keys.revision() && request.getKnownCluster() == cluster;
         return (isKnown ? response().setRevision(known) : list(keys))
                 .setCluster(cluster)
@@ -176,7 +179,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
     public synchronized void changed(List<KeyEvent> events) {
         long addedBytes = 0;
         for (KeyEvent event : events) {
-            // The list may be newer than the watch.
+            // Skip changes that the list already contains: it may be newer than the watch.
             if (event.pair().modRevision() > sentRevision) {
                 addedBytes +=
                         sizeBytes(event) - sizeBytes(changes.put(event.pair().key(), event));
@@ -221,7 +224,8 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         }
     }
 
-    /// Changes that have come during the read follow the list, unless it has them.
+    /// Sends the complete list, and then the changes that arrived during the read and are newer
+    /// than the list.
     private synchronized void sendList(SubscribeResponse.Builder list) {
         isListing = false;
         if (!isOver) {
@@ -266,8 +270,8 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
                         context.member().clusterClock().millis()));
     }
 
-    /// Repeats the revision if nothing was sent since the last call, so that the client knows that its
-    /// list is current.
+    /// Sends the current revision again if nothing was sent since the previous call of this method.
+    /// This tells the client that its list is still current.
     synchronized void sendProgress() {
         if (isIdle && !isOver && !isListing && sentRevision > 0 && out.isReady()) {
             out.onNext(response().setRevision(sentRevision).build());
@@ -280,7 +284,7 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         end(true);
     }
 
-    /// The client needs the list no more.
+    /// Ends the subscription normally: the client no longer uses the list.
     @Override
     public void onCompleted() {
         if (end(false)) {
@@ -295,7 +299,9 @@ final class InstanceSubscription implements StreamObserver<SubscribeRequest>, Ch
         }
     }
 
-    /// @param isLost whether the client may still use the list
+    /// Ends the subscription, and returns false if it had already ended.
+    ///
+    /// @param isLost whether the client may still be using the list
     private boolean end(boolean isLost) {
         synchronized (this) {
             if (isOver) {

@@ -20,14 +20,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// Lists of services and instances in one state of the store.
+/// Builds the lists of services, nodes and instances from one state of the store.
 final class RegistryListing {
     private final RegistryView registry;
     private final long staleMillis;
     private final Predicate<Bytes> mayRead;
     private final InstanceMessages messages;
 
-    /// @param mayRead whether the caller may read the key of a service or node
+    /// @param mayRead tests whether the caller may read the key of a service or node
     RegistryListing(RegistryView registry, long staleMillis, Predicate<Bytes> mayRead, InstanceMessages messages) {
         this.registry = registry;
         this.staleMillis = staleMillis;
@@ -55,7 +55,9 @@ final class RegistryListing {
         return response.build();
     }
 
-    /// @param label only nodes with this label; empty for all
+    /// Returns the nodes that the caller may read.
+    ///
+    /// @param label the name of a label that the nodes must have; empty for all nodes
     ListNodesResponse nodes(String label) {
 
         var response = ListNodesResponse.newBuilder().setRevision(registry.revision());
@@ -103,7 +105,7 @@ final class RegistryListing {
                 .setRevision(registry.revision())
                 .setStaleMillis(staleMillis);
         instances.forEach(each -> response.addInstances(messages.message(each)));
-        // Only nodes with an instance that is not healthy can have a failing check.
+        // Only the nodes of unhealthy instances can have a relevant failing check.
         Set<InstanceId> unhealthy = instances.stream()
                 .map(Registered::value)
                 .filter(each -> each.health() != Health.PASSING)

@@ -53,7 +53,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 
-/// althing.v1.Services.
+/// Implements the gRPC service `althing.v1.Services`, which registers, lists and drains service
+/// instances, and streams their changes.
 public final class ServicesService extends ServicesGrpc.ServicesImplBase implements AutoCloseable {
     private static final int PROGRESS_SECONDS = 2;
 
@@ -63,7 +64,8 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
     private final Subscribers subscribers = new Subscribers();
     private final ScheduledFuture<?> ticks;
 
-    /// @param ageMillis returns how old a revision is, as far as this member knows
+    /// @param ageMillis returns the age of a revision in milliseconds, as far as this member knows
+    ///     it
     public ServicesService(ProtocolContext context, LongUnaryOperator ageMillis) {
         this.context = context;
         this.registry = context.access(RegistryModule.MACHINE);
@@ -83,7 +85,7 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
                     instance, InstanceMessages.state(request.getState()), request.getLease(), RegistryOperation.ANY));
             for (int i = 0; i < request.getChecksCount(); i++) {
                 Check check = InstanceMessages.check(id, i + 1, request.getChecks(i));
-                // Registering it again would forget its health.
+                // Skip a check that is already registered, because registering it again would reset its health.
                 if (!registry.readNow(keys -> isRegistered(check, new RegistryView(keys)))) {
                     operations.add(new RegistryOperation.PutCheck(check, RegistryOperation.ANY));
                 }
@@ -111,7 +113,7 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
         return registry.write(AuthenticationInterceptor.currentCaller(), request, RegistryResponse.class);
     }
 
-    /// Returns the revision of the change.
+    /// Writes one operation, and returns the revision of the change.
     private CompletableFuture<Long> write(RegistryOperation operation) {
         return write(RegistryRequest.of(operation)).thenApply(ServicesService::revisionOf);
     }
@@ -153,7 +155,8 @@ public final class ServicesService extends ServicesGrpc.ServicesImplBase impleme
         return isByOwner ? new RegistryOperation.SetState(id, state) : new RegistryOperation.OverrideState(id, state);
     }
 
-    /// The health is that of a check, which is created with the first report.
+    /// Stores the health that a program reports for its instance. It is stored as a check, which
+    /// the first report creates.
     @Override
     public void reportHealth(ReportHealthRequest request, StreamObserver<ReportHealthResponse> call) {
         UnaryResponses.respond(call, () -> {

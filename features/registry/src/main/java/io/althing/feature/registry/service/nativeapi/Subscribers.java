@@ -9,22 +9,24 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The subscriptions at this member, and what their clients know. Any thread.
+/// Tracks the subscriptions at this member, and the revisions that their clients have confirmed.
+/// Thread-safe.
 public final class Subscribers {
-    // Guarded by this, as the two sets. No code waits or calls a subscription's locked methods while it
-    // holds the lock.
+    // This object's lock guards this map and the two sets below. Code that holds the lock never waits, and never
+    // calls a synchronized method of a subscription.
     @GuardedBy("this")
     private final Map<String, Set<InstanceSubscription>> subscriptions = new HashMap<>();
 
-    /// The services that have lost a subscription since [#takeLost].
+    /// The services that have lost a subscription since [#takeLost] was last called.
     private final Set<String> lost = new HashSet<>();
 
-    /// The services for which [#allKnow] has returned false since their last change.
+    /// The services for which [#allKnow] has returned false. The next confirmation for one of them
+    /// triggers `onChange`.
     private final Set<String> awaited = new HashSet<>();
 
     private volatile Runnable onChange = () -> {};
 
-    /// Runs a task whenever [#takeLost] or [#allKnow] may have a new result.
+    /// Sets the task that runs whenever [#takeLost] or [#allKnow] may have a new result.
     void onChange(Runnable task) {
         onChange = task;
     }
@@ -35,7 +37,10 @@ public final class Subscribers {
                 .add(subscription);
     }
 
-    /// @param isLost whether its client may still use the list, and does not know what changes now
+    /// Removes a subscription.
+    ///
+    /// @param isLost whether its client may still be using the list, without receiving further
+    ///     changes
     synchronized void remove(InstanceSubscription subscription, boolean isLost) {
         Set<InstanceSubscription> others = subscriptions.get(subscription.group());
         if (others == null || !others.remove(subscription)) {
@@ -51,7 +56,7 @@ public final class Subscribers {
         onChange.run();
     }
 
-    /// A subscriber of the service has confirmed a revision.
+    /// Records that a subscriber of the service has confirmed a revision.
     synchronized void confirmed(String service) {
         if (awaited.remove(service)) {
             onChange.run();
@@ -65,7 +70,8 @@ public final class Subscribers {
         return taken;
     }
 
-    /// Returns whether all subscribers of a service use the state of a revision, or a later one.
+    /// Returns whether all subscribers of a service have confirmed this revision or a later one.
+    /// Returns false if the service has lost a subscription that [#takeLost] has not returned yet.
     synchronized boolean allKnow(String service, long revision) {
         if (subscriptions.getOrDefault(service, Set.of()).stream()
                 .anyMatch(each -> each.confirmedRevision() < revision)) {
@@ -75,7 +81,8 @@ public final class Subscribers {
         return !lost.contains(service);
     }
 
-    /// Tells the clients that have got nothing since the last call that their lists are current.
+    /// Tells each client that has received nothing since the previous call that its list is still
+    /// current.
     void sendProgress() {
         all().forEach(InstanceSubscription::sendProgress);
     }
@@ -88,7 +95,7 @@ public final class Subscribers {
         return subscriptions.values().stream().mapToInt(Set::size).sum();
     }
 
-    /// Returns the subscriptions, ordered by service.
+    /// Returns at most `limit` subscriptions, ordered by service.
     public synchronized List<ServiceSubscriber> list(int limit) {
         return new TreeMap<>(subscriptions)
                 .values().stream()

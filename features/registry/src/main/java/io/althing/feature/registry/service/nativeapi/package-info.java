@@ -1,4 +1,5 @@
-/// althing.v1.Services: the service registry for programs that use the SDK.
+/// Implements the gRPC services `althing.v1.Services` and `althing.v1.Datacenters`, the native API
+/// of the service registry.
 @NullMarked
 package io.althing.feature.registry.service.nativeapi;
 

@@ -13,16 +13,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Finds out what has to change in a copy so that it equals its source, as [RegistryExport] describes
-/// that. Nothing is written for what is equal already. Used by one thread at a time.
+/// Computes the operations that make a copy equal to its source, from the description that
+/// [RegistryExport] produces. It produces no operations for records that are equal already. Not
+/// thread-safe.
 public final class CopyComparison {
     static final Comparator<InstanceId> BY_NAME =
             Comparator.comparing(InstanceId::node).thenComparing(InstanceId::name);
 
-    /// Without a name for the nodes themselves.
+    /// The instances and nodes that the source has described so far. A node is stored as an id with
+    /// an empty name.
     private final TreeSet<InstanceId> seen = new TreeSet<>(BY_NAME);
 
-    /// The operations that bring the copy to the state of these parts of the source.
+    /// Returns the operations that update the copy to match one response of the source.
     public List<RegistryOperation> changes(RegistryView copy, List<RegistryOperation> source) {
         var difference = new Difference(copy);
         source.forEach(difference::add);
@@ -30,7 +32,8 @@ public final class CopyComparison {
         return difference.operations();
     }
 
-    /// After all pages of a list: deletes what none of them had.
+    /// Returns the operations that delete every node and instance that was not passed to
+    /// [#changes]. Call this after the last page of a complete list.
     public List<RegistryOperation> deletions(RegistryView copy) {
         var deletions = new ArrayList<RegistryOperation>();
         for (Registered<Node> node : copy.nodes()) {
@@ -49,11 +52,11 @@ public final class CopyComparison {
         return deletions;
     }
 
-    /// What one response of the source changes.
+    /// The differences between the copy and one response of the source.
     private static final class Difference {
         private final RegistryView copy;
 
-        /// Nodes and instances whose checks are complete.
+        /// The nodes and instances that the response describes. It contains all their checks.
         private final TreeSet<InstanceId> described = new TreeSet<>(BY_NAME);
 
         private final TreeSet<CheckId> checks =
@@ -96,12 +99,13 @@ public final class CopyComparison {
                 case RegistryOperation.DeleteInstance(var id, var _) -> deletedInstances.add(id);
                 case RegistryOperation.DeleteNode(var node, var _) -> deletedNodes.add(node);
                 default -> {
-                    // RegistryExport.decode refuses all others.
+                    // RegistryExport.decode rejects all other operations.
                 }
             }
         }
 
-        /// Deletes first, as a new entry may have the name of an old one.
+        /// Returns the operations that update the copy. Instances and nodes are deleted first,
+        /// because a new record may have the name of a deleted one.
         List<RegistryOperation> operations() {
             var operations = new ArrayList<RegistryOperation>();
             for (InstanceId id : deletedInstances) {

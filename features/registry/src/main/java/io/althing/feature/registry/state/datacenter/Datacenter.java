@@ -1,17 +1,18 @@
 package io.althing.feature.registry.state.datacenter;
 
-/// Another cluster whose registry is copied here, and how current the copy is.
+/// The state of another cluster whose registry is copied here.
 ///
-/// @param name in lower case
-/// @param cluster its id; 0 until it has responded
-/// @param revision the state of the other cluster that the copy has; 0 until there is a copy
-/// @param currentMillis when the copy was last known to equal its source: milliseconds since 1970 by
-///     the clock of the leader, 0 for never
-/// @param roundTripMicros how long a request to the other cluster takes
-/// @param problem why it cannot be followed now; empty if it can
+/// @param name the name of its data centre, in lower case
+/// @param cluster the id of that cluster; 0 until it has responded
+/// @param revision the revision of that cluster that the copy reflects; 0 until the first copy is
+///     complete
+/// @param currentMillis when the copy was last known to equal its source, in milliseconds since
+///     1970 by the leader's clock; 0 for never
+/// @param roundTripMicros the round-trip time of a request to that cluster
+/// @param problem why that cluster cannot be followed now; empty if it can
 public record Datacenter(
         String name, long cluster, long revision, long currentMillis, long roundTripMicros, String problem) {
-    /// A data centre that has not responded yet.
+    /// Returns the state of a data centre that has not responded yet.
     public static Datacenter unknown(String name) {
         return new Datacenter(name, 0, 0, 0, 0, "");
     }
@@ -20,7 +21,7 @@ public record Datacenter(
         return revision > 0;
     }
 
-    /// How long ago the copy was last known to equal its source.
+    /// Returns how long ago the copy was last known to equal its source.
     public long ageMillis(long nowMillis) {
         return Math.max(0, nowMillis - currentMillis);
     }

@@ -15,12 +15,14 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.List;
 
-/// The state machine of the copies: each is a registry with the tables and rules of [RegistryModule],
-/// in a subspace. The leader brings the changes of its source.
+/// The state machine that stores the copies of other clusters' registries. Each copy is a subspace
+/// with the tables and rules of [RegistryModule]. The leader fetches the changes from each source
+/// and proposes them.
 public final class DatacentersModule extends TypedStateMachine<DatacenterRequest> {
     public static final int NUMBER = 6;
 
-    /// Each takes a connection and memory of all members.
+    /// The number is limited because each data centre takes a connection, and memory on every
+    /// member.
     @Limit(of = "other data centres")
     public static final int DATACENTERS_MAX = 64;
 
@@ -37,7 +39,8 @@ public final class DatacentersModule extends TypedStateMachine<DatacenterRequest
         return new Subspace(COPIES, datacenter);
     }
 
-    /// Every call of a client can look instances up.
+    /// Keeps the whole keyspace in memory, because clients may look up instances for every call
+    /// that they make.
     @Override
     public KeyspaceOptions keyspaceOptions() {
         return KeyspaceOptions.RESIDENT;
@@ -77,7 +80,7 @@ public final class DatacentersModule extends TypedStateMachine<DatacenterRequest
         if (new RegistryView(copy).totals().nodes() > 0) {
             return refused(Reason.TOO_LARGE, name);
         }
-        // A registry without nodes still has the rows of its last changes.
+        // A registry without nodes still has rows that record its latest changes.
         RegistryModule.COPY.tables().forEach(table -> table.all().delete(copy, Integer.MAX_VALUE));
         DATACENTERS.delete(keys, name);
         return new RegistryResponse.Done(keys.revision());

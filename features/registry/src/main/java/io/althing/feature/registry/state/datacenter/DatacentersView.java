@@ -7,7 +7,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads which other data centres are known here. [RegistryLocation] reads their registries.
+/// Reads the state of the other data centres that this cluster knows. Use [RegistryLocation] to
+/// read their registries.
 public final class DatacentersView {
     private final KeyspaceView keys;
 
@@ -19,14 +20,16 @@ public final class DatacentersView {
         this(store.keys(DatacentersModule.NUMBER));
     }
 
-    /// Sorted by name; also those that have not responded yet.
+    /// Returns all known data centres, sorted by name. This includes those that have not responded
+    /// yet.
     public List<Registered<Datacenter>> all() {
         return DatacentersModule.DATACENTERS.all().rows(keys, Integer.MAX_VALUE).stream()
                 .map(Registered::of)
                 .toList();
     }
 
-    /// Those with a copy, the nearest first.
+    /// Returns the data centres that have a copy, sorted by round-trip time with the shortest
+    /// first.
     public List<Datacenter> nearestFirst() {
         return all().stream()
                 .map(Registered::value)

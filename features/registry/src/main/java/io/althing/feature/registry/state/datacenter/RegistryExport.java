@@ -18,10 +18,11 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Describes this cluster's registry to a cluster that copies it, by the operations that would create
-/// it. Each node comes with all of its own checks, each instance with its node and all of its checks.
+/// Describes this cluster's registry to a cluster that copies it. The description consists of the
+/// operations that would create the records. A node is always sent with all its own checks. An
+/// instance is always sent with its node and all its checks.
 public final class RegistryExport {
-    /// A longer list has several pages.
+    /// The approximate maximum size of one response. A longer list is split into pages.
     private static final int PAGE_BYTES = 2 << 20;
 
     private static final ValueCodec<RegistryRequest> FORMAT = new ValueCodec<>(RegistryRequest.class);
@@ -34,26 +35,28 @@ public final class RegistryExport {
     private final TreeSet<InstanceId> instances = new TreeSet<>(CopyComparison.BY_NAME);
     private int bytes;
 
-    /// @param mayRead whether the other cluster may read the key of a service or node
+    /// @param mayRead tests whether the other cluster may read the key of a service or node
     private RegistryExport(RegistryView registry, Predicate<Bytes> mayRead, int bytesMax) {
         this.registry = registry;
         this.bytesMax = bytesMax;
         this.mayRead = mayRead;
     }
 
-    /// @param next the last instance or node of the page, from which the next one continues; null after
-    ///     the last page
+    /// One page of the complete list of the registry.
+    ///
+    /// @param next the last instance or node of this page, after which the next page continues;
+    ///     null on the last page
     public record Page(
             List<RegistryOperation> operations, @Nullable InstanceId next) {}
 
-    /// Returns the bytes that the other cluster gets.
+    /// Encodes operations for sending them to the other cluster.
     public static Bytes encode(List<RegistryOperation> operations) {
         return FORMAT.encodeRequest(new RegistryRequest(operations));
     }
 
-    /// Reads what another cluster has sent, which may run another build.
+    /// Decodes the operations that another cluster has sent. That cluster may run another version.
     ///
-    /// @throws IllegalArgumentException if this build does not understand all of it
+    /// @throws IllegalArgumentException if this version does not understand all of them
     public static List<RegistryOperation> decode(Bytes bytes) {
         try {
             List<RegistryOperation> operations = FORMAT.decodeRequest(bytes).operations();
@@ -81,9 +84,9 @@ public final class RegistryExport {
         }
     }
 
-    /// Lists nodes and instances, ordered by node.
+    /// Returns one page of the complete list of nodes and instances, ordered by node.
     ///
-    /// @param after the end of the page before; null for the first page
+    /// @param after the [Page#next] of the previous page; null for the first page
     public static Page list(RegistryView registry, Predicate<Bytes> mayRead, @Nullable InstanceId after) {
         return list(registry, mayRead, after, PAGE_BYTES);
     }
@@ -103,23 +106,26 @@ public final class RegistryExport {
                 var id = instance.value().definition().id();
                 if (order > 0 || after != null && id.name().compareTo(after.name()) > 0) {
                     export.add(instance.value(), node.value());
-                    // The other cluster learns the place to continue, so it must be allowed to read that.
+                    // End the page only at an instance that the other cluster may read, because it receives that
+                    // id.
                     if (export.isFull() && export.mayRead(instance.value())) {
                         return new Page(export.operations, id);
                     }
                 }
             }
             if (export.isFull()) {
-                // No name of an instance comes after it.
+                // This name sorts after the names of all instances on the node.
                 return new Page(export.operations, new InstanceId(name, "\uffff"));
             }
         }
         return new Page(export.operations, null);
     }
 
-    /// Describes the present state of what has changed. What does not exist any more is deleted.
+    /// Returns the operations that describe the current state of the changed records. A record that
+    /// no longer exists is described by a deletion.
     ///
-    /// @return null if it is so much that a list is better
+    /// @return the operations, or null if they exceed one page, so that the complete list should be
+    ///     sent instead
     public static @Nullable List<RegistryOperation> changes(
             RegistryView registry, Predicate<Bytes> mayRead, Collection<Changed> changes) {
         var export = new RegistryExport(registry, mayRead, PAGE_BYTES);
@@ -153,7 +159,7 @@ public final class RegistryExport {
         if (instance != null && node != null && mayRead(instance.value())) {
             add(instance.value(), node.value());
         } else if (!changed.service().isEmpty() && mayRead.test(RegistryView.serviceName(changed.service()))) {
-            // It does not exist any more, or belongs to a service now that the other cluster may not read.
+            // The instance no longer exists, or has moved to a service that the other cluster may not read.
             add(new RegistryOperation.DeleteInstance(id, RegistryOperation.ANY));
         }
     }
@@ -182,7 +188,7 @@ public final class RegistryExport {
         Check whole = check.value();
         boolean isShown = !whole.instance().isEmpty()
                 || mayRead.test(RegistryView.nodeName(whole.id().node()));
-        // A copy runs no checks.
+        // Omit the secrets of the check, because the other cluster never runs it.
         add(new RegistryOperation.PutCheck(
                 isShown ? whole.withoutSecrets() : whole.withoutDetails(), RegistryOperation.ANY));
     }

@@ -11,8 +11,8 @@ import io.althing.store.watch.KeyEvent;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Where the store has the registry of a data centre: that of this cluster, or the copy of another.
-/// All readers of a [RegistryView] work on both.
+/// Identifies where the store keeps the registry of a data centre: either this cluster's own
+/// registry, or the copy of another. Code that reads a [RegistryView] works with both.
 public final class RegistryLocation {
     /// The registry of this cluster.
     public static final RegistryLocation LOCAL = new RegistryLocation("", null);
@@ -25,14 +25,15 @@ public final class RegistryLocation {
         this.copy = copy;
     }
 
-    /// The copy of another cluster's registry.
+    /// Returns the location of the copy of another data centre's registry, whether or not that copy
+    /// exists.
     public static RegistryLocation copyOf(String datacenter) {
         return new RegistryLocation(datacenter, DatacentersModule.copyOf(datacenter));
     }
 
-    /// Returns null if there is no copy of the data centre's registry.
+    /// Returns the location of a data centre's registry, or null if there is no copy of it.
     ///
-    /// @param name in any case; empty for this cluster
+    /// @param name the name of the data centre, in upper or lower case; empty for this cluster
     /// @param local the name of this cluster's data centre
     public static @Nullable RegistryLocation find(String name, String local, StoreView store) {
         if (name.isEmpty() || name.equalsIgnoreCase(local)) {
@@ -43,7 +44,7 @@ public final class RegistryLocation {
         return known != null && known.value().hasCopy() ? copyOf(other) : null;
     }
 
-    /// The name of the data centre; empty for this cluster.
+    /// Returns the name of the data centre, or the empty string for this cluster.
     public String datacenter() {
         return datacenter;
     }
@@ -52,7 +53,8 @@ public final class RegistryLocation {
         return copy != null;
     }
 
-    /// How long ago the copy was last known to equal its source; 0 for the registry of this cluster.
+    /// Returns how long ago the copy was last known to equal its source, or 0 for this cluster's
+    /// own registry.
     public long ageMillis(StoreView store, long nowMillis) {
         if (!isCopy()) {
             return 0;
@@ -61,7 +63,7 @@ public final class RegistryLocation {
         return (known == null ? Datacenter.unknown(datacenter) : known.value()).ageMillis(nowMillis);
     }
 
-    /// Returns the state machine that has the rows.
+    /// Returns the state machine whose keyspace contains this registry.
     public TypedStateMachine<?> stateMachine() {
         return isCopy() ? DatacentersModule.MACHINE : RegistryModule.MACHINE;
     }
@@ -75,17 +77,21 @@ public final class RegistryLocation {
         return view(store.keys(module()));
     }
 
-    /// @param keys of [#module]
+    /// Returns a view of this registry.
+    ///
+    /// @param keys the keyspace of [#module]
     public RegistryView view(KeyspaceView keys) {
         return new RegistryView(copy == null ? keys : copy.in(keys));
     }
 
-    /// The range to watch in the keyspace of [#module] for a range of the registry.
+    /// Translates a range of the registry's keys into the range to watch in the keyspace of
+    /// [#module].
     public KeyRange range(KeyRange range) {
         return copy == null ? range : copy.outer(range);
     }
 
-    /// Translates an event of such a watch for readers of events of the registry.
+    /// Translates an event from a watch of [#range] back into an event with the registry's own
+    /// keys.
     public KeyEvent event(KeyEvent event) {
         return copy == null ? event : copy.inner(event);
     }

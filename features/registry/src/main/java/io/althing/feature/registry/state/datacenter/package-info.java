@@ -1,4 +1,5 @@
-/// Copies of the registries of other clusters, so that each member can answer for them.
+/// Contains the replicated copies of other clusters' registries, from which every member can answer
+/// queries about other data centres.
 @NullMarked
 package io.althing.feature.registry.state.datacenter;
 

@@ -2,12 +2,13 @@ package io.althing.feature.registry.state.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// A health check of an instance, or of a node and so of all its instances.
+/// A health check of an instance or of a node. A check of a node affects all instances on that
+/// node.
 ///
-/// @param title for people
-/// @param instance name of the instance on the same node; empty for a check of the node
-/// @param output of the last run, or what was reported
-/// @param notes for people
+/// @param title a name for people to read
+/// @param instance the name of the checked instance on the same node; empty for a check of the node
+/// @param output the output of the last run, or the text that was reported
+/// @param notes free text for people to read
 public record Check(
         CheckId id,
         String title,
@@ -16,12 +17,14 @@ public record Check(
         String output,
         String notes,
         CheckDefinition definition) {
-    /// The option of an alias that names the user who registered it: it shows only what that user may read.
+    /// The option of an alias check that names the user who registered it. The check shows only
+    /// health that this user may read.
     public static final String USER_OPTION = "user";
 
-    /// Returns this check as it is stored for a user.
+    /// Returns this check as it is stored when a user registers it. An alias check records the user
+    /// in [#USER_OPTION]; other checks are unchanged.
     ///
-    /// @param user null while authentication is off
+    /// @param user the registering user; null while authentication is disabled
     public Check registeredBy(@Nullable String user) {
         if (user == null || definition.kind() != CheckKind.ALIAS) {
             return this;
@@ -29,8 +32,9 @@ public record Check(
         return new Check(id, title, instance, health, output, notes, definition.withOption(USER_OPTION, user));
     }
 
-    /// Returns this check of a node for a caller who may read an instance on the node, but not the node. That
-    /// caller needs the health to choose instances, but not what the check does or reports.
+    /// Returns this check of a node without its definition, output and notes. This form is for a
+    /// caller who may read an instance on the node, but not the node itself. Such a caller needs
+    /// only the health, in order to choose instances.
     public Check withoutDetails() {
         return id.name().equals(MemberCheck.NAME)
                 ? this

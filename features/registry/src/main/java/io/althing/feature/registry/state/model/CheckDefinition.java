@@ -6,20 +6,25 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// How and how often a check finds out the health.
+/// Defines how and how often a check determines health.
 ///
-/// @param target URL, `host:port`, `host:port/service` for gRPC, `node/instance` for an alias,
-///     the ID of the check for a script, whose command only its agent has; empty for others
-/// @param options of the kind: `method`, `body`, `tls-server-name`, `tls-skip-verify`, `tls`,
-///     `disable-redirects`, `output-bytes-max`, and `header.NAME`
-/// @param interval from one run to the next; for [CheckKind#TTL] the time after which it is critical
-/// @param timeout of one run
-/// @param successesBeforePassing how many runs in a row must succeed before it is passing; at least 1
-/// @param failuresBeforeWarning how many must fail before it is warning; at least 1
-/// @param failuresBeforeCritical how many must fail before it is critical; at least 1
-/// @param deregisterAfter removes the instance once the check has been critical for this time; zero
-///     for never
-/// @param agent the node whose agent runs the check; empty if the members of the cluster do
+/// @param target what is checked: a URL, `host:port`, `host:port/service` for gRPC, or
+///     `node/instance` for an alias. For a script it is the id of the check, because only the agent
+///     has the command. It is empty for other kinds
+/// @param options options that depend on the kind: `method`, `body`, `tls-server-name`,
+///     `tls-skip-verify`, `tls`, `disable-redirects`, `output-bytes-max`, and `header.NAME`
+/// @param interval the time from one run to the next; for [CheckKind#TTL], the time without a
+///     report after which the check is critical
+/// @param timeout the time limit of one run
+/// @param successesBeforePassing how many consecutive runs must succeed before the check is
+///     passing; at least 1
+/// @param failuresBeforeWarning how many consecutive runs must fail before the check is a warning;
+///     at least 1
+/// @param failuresBeforeCritical how many consecutive runs must fail before the check is critical;
+///     at least 1
+/// @param deregisterAfter the instance is removed once the check has been critical for this time;
+///     zero for never
+/// @param agent the node whose agent runs the check; empty if the members of the cluster run it
 public record CheckDefinition(
         CheckKind kind,
         String target,
@@ -31,11 +36,12 @@ public record CheckDefinition(
         int failuresBeforeCritical,
         Duration deregisterAfter,
         String agent) {
-    /// The longest output of any check.
+    /// The maximum size of the output of any check.
     @Limit(of = "output of a health check", unit = Limit.Unit.BYTES, beyond = "it is cut")
     public static final int OUTPUT_BYTES_MAX = 4_096;
 
-    /// Changes only when it is reported.
+    /// The definition of a check that is never run. Its health changes only when a client reports
+    /// it.
     public static final CheckDefinition REPORTED = new CheckDefinition(
             CheckKind.REPORTED,
             "",
@@ -55,8 +61,9 @@ public record CheckDefinition(
         deregisterAfter = inRange(deregisterAfter);
     }
 
-    /// Returns whole milliseconds from zero to a hundred years, which a timer can have. Stored data passes
-    /// through here, so the range never changes.
+    /// Clamps a duration to what a timer supports: whole milliseconds from zero to 100 years.
+    /// Stored definitions also pass through this method when they are decoded, so the range must
+    /// never change.
     private static Duration inRange(Duration time) {
         Duration max = Duration.ofDays(36_500);
         return time.isNegative() ? Duration.ZERO : Duration.ofMillis((time.compareTo(max) > 0 ? max : time).toMillis());
@@ -88,13 +95,15 @@ public record CheckDefinition(
                 agent);
     }
 
-    /// The target for people to read: `***` stands for all between the scheme and the last `@`. A
-    /// user's name may be a token, and a password may have `/`, `?` or `#` without an escape.
+    /// Returns the target in a form that is safe to show: everything between the scheme and the
+    /// last `@` is replaced by `***`. So much is hidden because a user name may be a token, and a
+    /// password may contain an unescaped `/`, `?` or `#`.
     public String targetWithoutPassword() {
         return target.replaceFirst("(?s)^([A-Za-z][A-Za-z0-9+.-]*+://)?+.*@", "$1***@");
     }
 
-    /// The longest output that the check keeps, in bytes: 4,096 unless an option names fewer.
+    /// Returns the maximum size of the check's output in bytes. It is 4,096, unless the option
+    /// `output-bytes-max` sets a lower value.
     public int outputBytesMax() {
         String given = options.getOrDefault("output-bytes-max", "");
         return given.matches("[1-9]\\d{0,3}") ? Math.min(Integer.parseInt(given), OUTPUT_BYTES_MAX) : OUTPUT_BYTES_MAX;

@@ -1,20 +1,21 @@
 package io.althing.feature.registry.state.model;
 
-/// How a health check finds out the health.
+/// The ways in which a health check can determine health.
 public enum CheckKind {
-    /// Its health changes only when it is reported.
+    /// The check is never run. Its health changes only when a client reports it.
     REPORTED,
-    /// [Health#CRITICAL] when it is not reported within the interval.
+    /// A client must report the health within each interval. Otherwise the check becomes
+    /// [Health#CRITICAL].
     TTL,
     HTTP,
     TCP,
     UDP,
-    /// The standard health service of gRPC.
+    /// The check calls gRPC's standard health service.
     GRPC,
-    /// A ping of HTTP/2.
+    /// The check sends an HTTP/2 ping.
     H2PING,
-    /// The health of another instance.
+    /// The check mirrors the health of another instance or node.
     ALIAS,
-    /// A program; only agents run it.
+    /// The check runs a program. Only agents run such checks.
     SCRIPT
 }

@@ -4,7 +4,8 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Immutable copies of maps. Their order is part of the replicated state.
+/// Creates immutable copies of sorted maps. The maps are sorted because their order is part of the
+/// replicated state.
 final class Copies {
     private Copies() {}
 

@@ -1,7 +1,7 @@
 package io.althing.feature.registry.state.model;
 
-/// The result of a health check. The worst result counts for an instance: its own checks and those
-/// of its node.
+/// The result of a health check. The health of an instance is the worst result among its own checks
+/// and the checks of its node.
 public enum Health {
     PASSING,
     WARNING,

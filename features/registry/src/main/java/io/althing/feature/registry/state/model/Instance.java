@@ -5,13 +5,14 @@ import java.util.SortedMap;
 
 /// One running copy of a service, as its owner describes it.
 ///
-/// @param address empty for that of the node
-/// @param port 0 for none
-/// @param labels [#ZONE], [#VERSION] and others
-/// @param passingWeight its share of the calls, compared with other instances, while it is
+/// @param address the instance's address; empty to use the address of its node
+/// @param port the instance's port; 0 if it has none
+/// @param labels metadata, such as [#ZONE] and [#VERSION]
+/// @param passingWeight the instance's share of the calls, relative to other instances, while it is
 ///     [Health#PASSING]; from 0 to 65,535
-/// @param warningWeight the same while it is [Health#WARNING]
-/// @param isTagOverrideEnabled whether tags can be changed by others than the owner, as Consul has it
+/// @param warningWeight its share of the calls while it is [Health#WARNING]
+/// @param isTagOverrideEnabled whether clients other than the owner can change the tags, like
+///     Consul's `EnableTagOverride`
 public record Instance(
         InstanceId id,
         String service,

@@ -1,11 +1,11 @@
 package io.althing.feature.registry.state.model;
 
-/// What the owner of an instance, or an operator, says of it. Clients call instances that are UP and
-/// not [Health#CRITICAL].
+/// The state that the owner of an instance, or an operator, has set for it. Clients call only
+/// instances that are `UP` and not [Health#CRITICAL].
 public enum InstanceState {
     STARTING,
     UP,
-    /// It still responds, but leaves soon: clients call others.
+    /// The instance still responds, but will stop soon. Clients should call other instances.
     DRAINING,
     DOWN
 }

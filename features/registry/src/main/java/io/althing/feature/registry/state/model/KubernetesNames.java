@@ -1,22 +1,24 @@
 package io.althing.feature.registry.state.model;
 
-/// How a Service of Kubernetes appears in the registry, from which DNS answers for it. It is a node
-/// with its cluster address or its external name, and a service of the same name whose instances are
-/// its endpoints.
+/// Defines how a Kubernetes Service appears in the registry, from which DNS answers queries for it.
+/// It becomes a node that has the Service's cluster address or external name. It also becomes a
+/// service with the same name, whose instances are the Service's endpoints.
 public final class KubernetesNames {
-    /// The label of such a node. Its value is the namespace.
+    /// The label that marks the node of a Kubernetes Service. Its value is the Kubernetes
+    /// namespace.
     public static final String NAMESPACE_LABEL = "kubernetes-namespace";
 
-    /// The label of an instance with its name in DNS.
+    /// The label that holds an instance's host name in DNS.
     public static final String HOSTNAME_LABEL = "hostname";
 
-    /// Begins the label for each port, and is followed by `-NAME` if that has a name. The value is such
-    /// as `8080` for an instance, and `8080/tcp` for the node.
+    /// The label of a port. For a named port, `-NAME` is appended. The value has the form `8080` on
+    /// an instance, and `8080/tcp` on the node.
     public static final String PORT_LABEL = "port";
 
     private KubernetesNames() {}
 
-    /// Returns the name of the node and of the service. No user of Kubernetes can choose its end.
+    /// Returns the name of both the node and the service. It always ends in `.svc`, so users of
+    /// Kubernetes cannot choose arbitrary names in the registry.
     public static String of(String namespace, String service) {
         return service + "." + namespace + ".svc";
     }

@@ -3,13 +3,14 @@ package io.althing.feature.registry.state.model;
 import java.time.Duration;
 import java.util.Collections;
 
-/// The check of a member's node that says whether the member runs. The member registers it, and
-/// the leader reports its health.
+/// The health check on a member's node that shows whether the member is running. The member
+/// registers the check, and the leader reports its health.
 ///
-/// Unlike other checks of a node, it does not count for all instances on the node: those that run on
-/// other machines outlive the member.
+/// Unlike other checks of a node, it does not apply to all instances on the node. Instances that
+/// run on other machines stay healthy when the member fails.
 public final class MemberCheck {
-    /// Consul's clients know this name, and link their sessions to it by default.
+    /// The name of the check. Consul's clients know this name, and link their sessions to it by
+    /// default.
     public static final String NAME = "serfHealth";
 
     /// The name of the member's own instance, and of its service.
@@ -21,7 +22,8 @@ public final class MemberCheck {
     /// The output after the member has failed, as in Consul.
     public static final String FAILED = "Agent not live or unreachable";
 
-    /// The target tells it from the check of an agent.
+    /// The definition of the check. Its target distinguishes it from an agent's check with the same
+    /// name.
     private static final CheckDefinition DEFINITION = new CheckDefinition(
             CheckKind.REPORTED,
             "member",
@@ -36,22 +38,25 @@ public final class MemberCheck {
 
     private MemberCheck() {}
 
-    /// Returns the check of a member that runs.
+    /// Returns the check for a member that is running.
     public static Check passing(String node) {
         return new Check(new CheckId(node, NAME), "Serf Health Status", "", Health.PASSING, ALIVE, "", DEFINITION);
     }
 
-    /// Agents have a check of the same name, which other agents report, and which counts for all
-    /// instances of its node.
+    /// Returns whether a check is the check of a member. An agent's node has a check with the same
+    /// name, but other agents report that check, and it applies to all instances on the node.
     public static boolean is(Check check) {
         return check.id().name().equals(NAME)
                 && check.instance().isEmpty()
                 && check.definition().equals(DEFINITION);
     }
 
-    /// Returns whether a check of a node is the failure of a member that does not count for this
-    /// instance on the node. It counts for the member's own instance, and for those on its machine. A
-    /// member at a loopback address shares its machine with the others, so that machine still runs.
+    /// Returns whether `check` is a failed member check that does not apply to this instance on the
+    /// member's node.
+    ///
+    /// The failure applies to the member's own instance, and to instances on the member's machine.
+    /// The exception is a member with a loopback address: it shares its machine with the other
+    /// members, so that machine is still running.
     public static boolean isIgnoredBy(Instance instance, Node node, Check check) {
         if (!is(check)
                 || check.health() == Health.PASSING

@@ -4,10 +4,11 @@ import java.util.SortedMap;
 
 /// A machine, container or external host that runs service instances.
 ///
-/// @param name unique; not empty
+/// @param name the unique name of the node; it must not be empty
 /// @param id a UUID, or empty
-/// @param address IP address or host name, for instances without one of their own
-/// @param taggedAddresses other addresses by purpose, such as `lan` and `wan`
+/// @param address an IP address or host name, which also applies to instances that have no address
+///     of their own
+/// @param taggedAddresses further addresses, keyed by purpose, such as `lan` and `wan`
 public record Node(
         String name,
         String id,

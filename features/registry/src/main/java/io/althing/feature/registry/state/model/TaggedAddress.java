@@ -1,4 +1,4 @@
 package io.althing.feature.registry.state.model;
 
-/// Another address of a service instance.
+/// An additional address of a service instance, such as its address in another network.
 public record TaggedAddress(String address, int port) {}

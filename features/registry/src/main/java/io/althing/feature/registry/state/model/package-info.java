@@ -1,4 +1,5 @@
-/// What the registry stores: nodes, service instances and health checks. Immutable.
+/// Defines the values that the registry stores: nodes, service instances and health checks. All
+/// types are immutable.
 @NullMarked
 package io.althing.feature.registry.state.model;
 

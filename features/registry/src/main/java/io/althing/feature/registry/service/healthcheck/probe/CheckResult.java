@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 
 /// The result of one run of a health check.
 ///
-/// @param output for people: the response or the error; at most 4 KiB
+/// @param output the response or the error, for people to read; it is truncated to 4 KiB
 public record CheckResult(Health health, String output) {
     static final int OUTPUT_BYTES_MAX = CheckDefinition.OUTPUT_BYTES_MAX;
 
@@ -24,7 +24,7 @@ public record CheckResult(Health health, String output) {
             return output;
         }
         int end = bytesMax;
-        // Not within a character.
+        // Do not cut in the middle of a UTF-8 character.
         while ((bytes[end] & 0xc0) == 0x80) {
             end--;
         }

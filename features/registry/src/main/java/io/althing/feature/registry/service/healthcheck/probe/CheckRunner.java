@@ -28,22 +28,23 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Runs health checks, each on a virtual thread. Any thread.
+/// Runs health checks, each on a virtual thread. Thread-safe.
 public final class CheckRunner {
-    /// In each request of an HTTP check, whatever its definition says.
+    /// The header that marks every request of an HTTP check. A check's definition cannot remove it.
     public static final String HEADER = "X-Althing-Health-Check";
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    /// Longer timeouts count as this one: targets that never respond would keep other checks waiting.
+    /// The maximum timeout; longer timeouts are reduced to it. Otherwise targets that never respond
+    /// could keep other checks waiting.
     @Limit(of = "timeout of a health check", beyond = "the check fails after this time")
     static final Duration TIMEOUT_MAX = Duration.ofMinutes(1);
 
-    /// As in Go's client, which Consul uses.
+    /// The limit is the same as in Go's HTTP client, which Consul uses.
     @Limit(of = "redirects of an HTTP check", beyond = "the check fails")
     private static final int REDIRECTS_MAX = 10;
 
-    /// For the first line and for the headers of a response.
+    /// The maximum size of the status line, and also of the headers, of a response.
     private static final int HEAD_BYTES_MAX = 64 << 10;
 
     private final TargetNetworks networks;
@@ -52,14 +53,15 @@ public final class CheckRunner {
     private final OutboundThreads threads;
     private final TlsClients tlsClients = new TlsClients();
 
-    /// A runner that runs no scripts.
+    /// Creates a runner that refuses to run scripts.
     public CheckRunner(TargetNetworks networks, int runsMax, OutboundThreads threads) {
         this(networks, _ -> List.of(), runsMax, threads);
     }
 
-    /// @param commands gives the program and the arguments for the target of a script; empty for none.
-    ///     They must not come from the registry, whose clients could then run any program here
-    /// @param runsMax most checks that run at the same time; others wait
+    /// @param commands returns the program and its arguments for the target of a script check, or
+    ///     an empty list if it is unknown. The commands must not come from the registry, because
+    ///     the registry's clients could then run any program here
+    /// @param runsMax the maximum number of checks that run at the same time; further checks wait
     public CheckRunner(
             TargetNetworks networks, Function<String, List<String>> commands, int runsMax, OutboundThreads threads) {
         this.threads = threads;
@@ -68,9 +70,10 @@ public final class CheckRunner {
         this.permits = new Semaphore(runsMax, true);
     }
 
-    /// Runs a check once, of a kind that connects to a target or runs a script.
+    /// Runs a check once. The check must be of a kind that connects to a target or runs a script.
     ///
-    /// @param reply called once, on a virtual thread; not for a run that the closing of the threads ends
+    /// @param reply is called once with the result, on a virtual thread. It is not called if the
+    ///     threads are shut down during the run
     public void run(CheckDefinition definition, Consumer<CheckResult> reply) {
         threads.tasks().execute(() -> {
             try {
@@ -83,7 +86,7 @@ public final class CheckRunner {
                 }
                 reply.accept(result);
             } catch (InterruptedException | RejectedExecutionException _) {
-                // The threads are closed.
+                // The threads are being shut down.
                 Thread.currentThread().interrupt();
             }
         });
@@ -100,13 +103,14 @@ public final class CheckRunner {
         }
     }
 
-    /// Whether a check connects to the machine that runs it, whichever that is.
+    /// Returns whether the target of a check is a loopback address, so that the check connects to
+    /// whichever machine runs it.
     public static boolean isOfLoopback(CheckDefinition definition) {
         try {
             return definition.kind() != CheckKind.ALIAS
                     && Loopback.is(ProbeTarget.parse(definition.target()).host());
         } catch (IllegalArgumentException _) {
-            // A run reports what is wrong with the target.
+            // Running the check will report what is wrong with the target.
             return false;
         }
     }
@@ -147,7 +151,8 @@ public final class CheckRunner {
         };
     }
 
-    /// Follows redirects. The target of each is checked against the allowed networks, as the first is.
+    /// Runs an HTTP check and follows its redirects. The target of each redirect must be in the
+    /// allowed networks, like the first target.
     private CheckResult request(CheckDefinition definition, long deadlineNanos)
             throws IOException, InterruptedException, TimeoutException {
         boolean followsRedirects = !"true".equals(definition.options().get("disable-redirects"));
@@ -162,7 +167,7 @@ public final class CheckRunner {
                     return probes.getLast();
                 });
             } catch (IOException | TimeoutException e) {
-                // As on Consul, the status decides, also if the body does not end.
+                // As in Consul, the status code decides the result, even if the body is incomplete.
                 if (probes.isEmpty() || probes.getLast().response() == null) {
                     throw e;
                 }
@@ -201,10 +206,11 @@ public final class CheckRunner {
                 || "true".equals(definition.options().get("tls"));
     }
 
-    /// Tries the addresses of the target until one accepts the connection: `localhost` often has two,
-    /// and a server listens on one of them.
+    /// Connects to the target and runs a probe. It tries the target's addresses until one accepts
+    /// the connection. For example, `localhost` often has two addresses, and the server listens on
+    /// only one.
     ///
-    /// @param probe makes the handler that completes the result, for each attempt
+    /// @param probe creates, for each attempt, the handler that completes the result
     private CheckResult connect(
             CheckDefinition definition,
             ProbeTarget target,

@@ -17,11 +17,11 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
-/// Calls `grpc.health.v1.Health/Check`: passing if the service is SERVING. The two messages have one
-/// field each, so they are written and read here: a channel of grpc-java for each run costs more than
-/// the call.
+/// Calls `grpc.health.v1.Health/Check`. The check passes if the service is `SERVING`. The request
+/// and the response have one field each, so this class encodes them by hand. Creating a grpc-java
+/// channel for each run would cost more than the call.
 final class GrpcProbe extends Http2ChannelDuplexHandler {
-    /// Field 1, a string in the request and a number in the response.
+    /// The protobuf tags of field 1, which is a string in the request and a number in the response.
     private static final int SERVICE_TAG = 0x0a;
 
     private static final int STATUS_TAG = 0x08;
@@ -30,7 +30,8 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
     private static final int PREFIX_BYTES = 5;
     private static final int RESPONSE_BYTES_MAX = 1024;
 
-    /// Longer names need more than one byte for their length.
+    /// The maximum length of a service name. A longer name would need more than one byte to encode
+    /// its length.
     private static final int SERVICE_BYTES_MAX = 127;
 
     private final Http2Headers headers;
@@ -81,7 +82,7 @@ final class GrpcProbe extends Http2ChannelDuplexHandler {
                 case Http2DataFrame data -> readData(data.content());
                 case Http2ResetFrame reset -> fail("the server refused the call with error " + reset.errorCode());
                 default -> {
-                    // Settings and others of the connection.
+                    // Ignore frames that concern the connection, such as SETTINGS.
                 }
             }
         } finally {

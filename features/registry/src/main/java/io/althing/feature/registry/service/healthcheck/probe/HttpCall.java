@@ -17,18 +17,19 @@ import java.util.Base64;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// One request of an HTTP check: the first, or one after a redirect. The rules are those of Go's
-/// client, which Consul uses.
+/// One request of an HTTP check: either the first request, or one after a redirect. Redirects
+/// follow the rules of Go's HTTP client, which Consul uses.
 ///
-/// @param headers those of the definition
+/// @param headers the headers from the check's definition
 record HttpCall(ProbeTarget target, HttpMethod method, HttpHeaders headers, String body) {
     private static final String HEADER_PREFIX = "header.";
     private static final Set<HttpMethod> WITH_BODY = Set.of(HttpMethod.POST, HttpMethod.PUT, HttpMethod.PATCH);
     private static final Set<Integer> REDIRECTS_TO_GET = Set.of(301, 302, 303);
     private static final Set<Integer> REDIRECTS_OF_REQUEST = Set.of(307, 308);
 
-    /// @throws IllegalArgumentException if the definition has a target, method or header that is not
-    ///     valid
+    /// Returns the first request of a check.
+    ///
+    /// @throws IllegalArgumentException if the definition's target, method or a header is not valid
     static HttpCall of(CheckDefinition definition) {
         HttpHeaders headers = new DefaultHttpHeaders();
         definition.options().forEach((name, value) -> {
@@ -56,8 +57,8 @@ record HttpCall(ProbeTarget target, HttpMethod method, HttpHeaders headers, Stri
             request.headers().set(HttpHeaderNames.AUTHORIZATION, "Basic " + credentials());
         }
         request.headers().setAll(headers);
-        // Agents refuse scripts from requests with this header. With another length, the body could
-        // be a second request without it.
+        // Agents reject script checks from requests with this header. The definition may not set the length either:
+        // with a wrong length, the body could be read as a second request without the header.
         request.headers()
                 .set(CheckRunner.HEADER, "true")
                 .remove(HttpHeaderNames.TRANSFER_ENCODING)
@@ -69,15 +70,15 @@ record HttpCall(ProbeTarget target, HttpMethod method, HttpHeaders headers, Stri
     }
 
     private String credentials() {
-        // A plus sign stands for itself, and so does a percent sign that encodes nothing.
+        // Escape plus signs, and percent signs that start no escape, so that decoding keeps them.
         String encoded = target.login().replace("+", "%2B").replaceAll("%(?!\\p{XDigit}{2})", "%25");
         String login = QueryStringDecoder.decodeComponent(encoded.contains(":") ? encoded : encoded + ":");
         return Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
     }
 
-    /// Returns the request that a response redirects to; null if it is no redirect.
+    /// Returns the request that a response redirects to, or null if the response is not a redirect.
     ///
-    /// @throws IllegalArgumentException if it redirects to something that is no URL of HTTP
+    /// @throws IllegalArgumentException if the new location is not a valid HTTP or HTTPS URL
     @Nullable
     HttpCall redirected(HttpResponse response) {
         String location = response.headers().get(HttpHeaderNames.LOCATION, "");

@@ -19,20 +19,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Sends one HTTP request: 2xx is passing, 429 a warning, everything else critical.
+/// Sends one HTTP request and evaluates the status code: 2xx is passing, 429 is a warning, and
+/// everything else is critical.
 final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     private final CompletableFuture<CheckResult> result;
     private final FullHttpRequest request;
     private final String title;
 
-    /// Guarded by this, as is [#response]: the thread of the run reads both after a timeout.
+    /// This object's lock guards the body and [#response], because the thread that runs the check
+    /// reads both after a timeout.
     @GuardedBy("this")
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
 
     @GuardedBy("this")
     private @Nullable HttpResponse response;
 
-    /// @param title the beginning of the output
+    /// @param title the text with which the check's output begins
     HttpProbe(FullHttpRequest request, String title, CompletableFuture<CheckResult> result) {
         this.request = request;
         this.title = title;
@@ -51,7 +53,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
                     "the response is not valid: " + part.decoderResult().cause().getMessage());
         }
         if (part instanceof HttpResponse head) {
-            // 1xx precedes the response.
+            // Skip a 1xx response: the final response follows it.
             response = head.status().codeClass() == HttpStatusClass.INFORMATIONAL ? null : head;
         }
         if (part instanceof HttpContent content) {
@@ -63,12 +65,12 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    /// The status and the headers; null until they have arrived.
+    /// Returns the status and the headers of the response, or null if they have not arrived yet.
     synchronized @Nullable HttpResponse response() {
         return response;
     }
 
-    /// The result with as much of the body as has arrived.
+    /// Returns the result for a response. Its output has as much of the body as has arrived.
     synchronized CheckResult result(HttpResponse head) {
         String output = title + ": " + head.status() + " Output: " + body.toString(StandardCharsets.UTF_8);
         return new CheckResult(health(head.status()), output);

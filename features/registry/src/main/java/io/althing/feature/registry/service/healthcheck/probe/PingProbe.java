@@ -7,7 +7,7 @@ import io.netty.handler.codec.http2.DefaultHttp2PingFrame;
 import io.netty.handler.codec.http2.Http2PingFrame;
 import java.util.concurrent.CompletableFuture;
 
-/// Passing once the server has acknowledged a ping of HTTP/2.
+/// Sends an HTTP/2 ping. The check passes when the server acknowledges it.
 final class PingProbe extends SimpleChannelInboundHandler<Http2PingFrame> {
     private final CompletableFuture<CheckResult> result;
     private final CheckResult success;

@@ -22,14 +22,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// TCP connections of checks, one for each run.
+/// Opens the TCP connections of health checks. Each run of a check uses a new connection.
 final class ProbeConnections {
     private ProbeConnections() {}
 
-    /// Connects, and waits until a handler has completed the result.
+    /// Connects, waits until a handler has completed the result, and closes the connection.
     ///
-    /// @param handlers for the connection, in the order in which they receive data
-    /// @throws ConnectException if no connection was made
+    /// @param handlers the handlers of the connection, in the order in which they receive data
+    /// @throws ConnectException if the connection could not be opened
     static CheckResult exchange(
             EventLoopGroup loops,
             InetSocketAddress address,
@@ -68,7 +68,8 @@ final class ProbeConnections {
         }
     }
 
-    /// What no other handler has dealt with.
+    /// The last handler of the pipeline. It fails the result on an unhandled exception, or when the
+    /// connection closes too early.
     private static final class Failures extends ChannelInboundHandlerAdapter {
         private final CompletableFuture<CheckResult> result;
 

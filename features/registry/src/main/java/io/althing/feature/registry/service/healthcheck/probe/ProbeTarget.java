@@ -9,14 +9,15 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Where a check connects to. [URI] refuses much that Consul accepts: a host with an underscore, no
-/// host, a space in the path.
+/// The parsed target of a health check. It has its own parser, because [URI] rejects many targets
+/// that Consul accepts: a host with an underscore, a missing host, or a space in the path.
 ///
-/// @param scheme in lower case; empty for none
-/// @param login `user:password`, still encoded; empty for none
-/// @param authority host and port as the text has them
-/// @param host a name or an IP address, without brackets
-/// @param path encoded, with the query; for gRPC the service. Empty for none
+/// @param scheme the scheme in lower case; empty if there is none
+/// @param login `user:password`, still URL-encoded; empty if there is none
+/// @param authority the host and the port as they were written
+/// @param host a host name or an IP address, without brackets
+/// @param path the URL-encoded path with the query, which for gRPC names the service; empty if
+///     there is none
 record ProbeTarget(String scheme, String login, String authority, String host, int port, String path) {
     private static final int HTTP_PORT = 80;
     private static final int HTTPS_PORT = 443;
@@ -30,12 +31,14 @@ record ProbeTarget(String scheme, String login, String authority, String host, i
     private static final Pattern NOT_IN_URL = Pattern.compile("[^\\w.~!$&'()*+,;=:@/?#%-]|%(?!\\p{XDigit}{2})");
     private static final Pattern ABSOLUTE = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:");
 
-    /// Programs in Go connect to their own machine for these.
+    /// The hosts that are treated as `localhost`, as Go programs treat them.
     private static final Set<String> THIS_MACHINE = Set.of("", "0.0.0.0", "::");
 
-    /// @param text a URL, or `host:port` and maybe a path
-    /// @throws IllegalArgumentException if it cannot be understood. The message does not quote the
-    ///     text, which may have a password
+    /// Parses the target of a check.
+    ///
+    /// @param text a URL, or `host:port` with an optional path
+    /// @throws IllegalArgumentException if the text is not valid. The message does not quote the
+    ///     text, which may contain a password
     static ProbeTarget parse(String text) {
         Matcher parts = PARTS.matcher(text);
         int port = parts.matches() ? port(parts) : 0;
@@ -75,14 +78,14 @@ record ProbeTarget(String scheme, String login, String authority, String host, i
                 .replaceAll(found -> hex.formatHex(found.group().getBytes(StandardCharsets.UTF_8)));
     }
 
-    /// The path of an HTTP request.
+    /// Returns the path for an HTTP request, which always begins with a slash.
     String absolutePath() {
         return path.startsWith("/") ? path : "/" + path;
     }
 
-    /// The target that the header `Location` of a response from this one names.
+    /// Resolves the `Location` header of a redirect against this target.
     ///
-    /// @throws IllegalArgumentException if it is not valid
+    /// @throws IllegalArgumentException if the location is not valid
     ProbeTarget resolve(String location) {
         if (location.startsWith("//")) {
             return parse(scheme + ":" + location);
@@ -91,13 +94,13 @@ record ProbeTarget(String scheme, String login, String authority, String host, i
             return parse(location);
         }
         URI base = URI.create("http://host" + absolutePath());
-        // URI follows RFC 2396, which drops the last part of the path before a new query.
+        // For a location with only a query, keep the path: URI follows RFC 2396 and would drop its last part.
         URI next = base.resolve(encoded(location.startsWith("?") ? base.getRawPath() + location : location));
         String query = next.getRawQuery() == null ? "" : "?" + next.getRawQuery();
         return new ProbeTarget(scheme, login, authority, host, port, next.getRawPath() + query);
     }
 
-    /// Without the password.
+    /// Returns the host, port and path, and never the password.
     @Override
     public String toString() {
         return authority + path;

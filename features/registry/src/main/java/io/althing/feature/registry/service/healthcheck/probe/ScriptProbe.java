@@ -12,7 +12,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Runs a program, without a shell: exit code 0 is passing, 1 a warning, all others critical.
+/// Runs a program without a shell and evaluates its exit code: 0 is passing, 1 is a warning, and
+/// all others are critical.
 final class ScriptProbe {
     private static final Duration OUTPUT_WAIT_MAX = Duration.ofSeconds(1);
 
@@ -32,7 +33,7 @@ final class ScriptProbe {
             if (!process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new TimeoutException();
             }
-            // A process that the script left behind may keep its output open.
+            // Wait only briefly: a process that the script left behind may keep the output open.
             isRead.await(OUTPUT_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -46,7 +47,8 @@ final class ScriptProbe {
         return new CheckResult(health, output.toString(StandardCharsets.UTF_8));
     }
 
-    /// Reads everything, as the script would otherwise wait, and keeps the beginning.
+    /// Reads the script's output to its end, because the script would block otherwise. Only the
+    /// first 4 KiB are kept.
     private static void read(InputStream in, ByteArrayOutputStream output) {
         byte[] buffer = new byte[CheckResult.OUTPUT_BYTES_MAX];
         try (in) {

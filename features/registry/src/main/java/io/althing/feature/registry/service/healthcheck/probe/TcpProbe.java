@@ -5,7 +5,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.concurrent.CompletableFuture;
 
-/// Passing once the connection is open; with TLS after the handshake.
+/// Passes the check as soon as the connection is open or, with TLS, as soon as the handshake has
+/// succeeded.
 final class TcpProbe extends ChannelInboundHandlerAdapter {
     private final CompletableFuture<CheckResult> result;
     private final boolean isEncrypted;

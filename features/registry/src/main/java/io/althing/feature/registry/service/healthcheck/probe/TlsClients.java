@@ -19,12 +19,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 
-/// Makes the TLS side of connections. Servers must have a certificate that the JVM trusts, unless the
-/// check says otherwise.
+/// Creates the TLS handlers for the connections of health checks. The server must have a
+/// certificate that the JVM trusts, unless the check sets `tls-skip-verify`.
 final class TlsClients {
     private record Kind(boolean isHttp2, boolean isVerified) {}
 
-    /// Loading the trusted certificates takes long.
+    /// The contexts are cached, because loading the trusted certificates is slow.
     private final Map<Kind, SslContext> contexts = new ConcurrentHashMap<>();
 
     SslHandler handler(CheckDefinition definition, ProbeTarget target, boolean isHttp2) throws IOException {

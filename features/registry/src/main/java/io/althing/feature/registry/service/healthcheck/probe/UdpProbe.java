@@ -7,8 +7,9 @@ import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 
-/// Sends a datagram. Critical only if the target reports that the port is closed: many services do
-/// not respond to a datagram that they do not know.
+/// Sends a UDP datagram. The check is critical only on an error, such as a report that the port is
+/// closed. Silence counts as passing, because many services do not respond to a datagram that they
+/// do not understand.
 final class UdpProbe {
     private static final int WAIT_MILLIS_MAX = 1000;
 
@@ -16,7 +17,7 @@ final class UdpProbe {
 
     static CheckResult run(ProbeTarget target, InetAddress address, String body, long timeoutMillis)
             throws IOException {
-        // After an empty datagram, Java does not learn that the port is closed.
+        // Send at least one byte: after an empty datagram, Java does not report a closed port.
         byte[] request = (body.isEmpty() ? "\n" : body).getBytes(StandardCharsets.UTF_8);
         try (var socket = new DatagramSocket()) {
             socket.connect(address, target.port());
@@ -24,7 +25,7 @@ final class UdpProbe {
             socket.send(new DatagramPacket(request, request.length));
             socket.receive(new DatagramPacket(new byte[1], 1));
         } catch (SocketTimeoutException _) {
-            // As above.
+            // No response counts as passing.
         }
         return CheckResult.passing("UDP connect " + target.authority() + ": Success");
     }

@@ -1,4 +1,4 @@
-/// Single runs of health checks over the network, or as programs.
+/// Performs single runs of health checks, by connecting to a target or by running a script.
 @NullMarked
 package io.althing.feature.registry.service.healthcheck.probe;
 
