@@ -130,7 +130,11 @@ final class FullBackupScheduler {
         } catch (IOException e) {
             // Expired objects that remain are deleted after the next full backup.
             metrics.failures.increment();
-            LOG.log(System.Logger.Level.WARNING, "event=backup_forget_failed why=\"{0}\"", e.getMessage());
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "event=backup_forget_failed why=\"{0}\" note=\"expired objects were not deleted; this is"
+                            + " retried after the next full backup\"",
+                    e.getMessage());
         }
         return name;
     }

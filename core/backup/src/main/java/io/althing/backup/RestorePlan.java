@@ -39,7 +39,7 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
         FullBackupName full = newest(backupCatalog, any -> true, "");
         Route route = new Route(backupCatalog, full);
         route.walk(any -> true);
-        route.refuseGap();
+        route.checkNoGap();
         return new RestorePlan(full, route.segments, restorePoint);
     }
 
@@ -55,7 +55,7 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
         if (!plan.time().equals(time)) {
             Route on = new Route(backupCatalog, full, plan.endIndex());
             if (on.segmentIterator.next() == null) {
-                on.refuseGap();
+                on.checkNoGap();
             }
         }
         return plan;
@@ -75,7 +75,7 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
                 : newest(backupCatalog, each -> each.revision() < revision, "of a revision up to " + revision);
         Route route = new Route(backupCatalog, full);
         if (full.revision() < revision && !route.walk(each -> each.revision() < revision)) {
-            route.refuseGap();
+            route.checkNoGap();
             throw new BackupException("the backup ends at revision " + route.revision() + " (" + route.time()
                     + "), before revision " + revision + "; choose a revision within the backup, or the latest state");
         }
@@ -87,7 +87,7 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
         FullBackupName full = newest(backupCatalog, each -> each.index() <= index, "of entry " + index + " or before");
         Route route = new Route(backupCatalog, full);
         if (full.index() < index && !route.walk(each -> each.lastIndex() < index)) {
-            route.refuseGap();
+            route.checkNoGap();
             throw new BackupException("the backup ends at entry " + route.end() + " (" + route.time()
                     + "), before entry " + index + "; choose an entry within the backup, or the latest state");
         }
@@ -165,7 +165,7 @@ public record RestorePlan(FullBackupName fullBackup, List<LogSegmentName> segmen
         /// Checks that the consecutive segments reach the end of the backup.
         ///
         /// @throws BackupException if the backup continues after a gap
-        void refuseGap() throws BackupException {
+        void checkNoGap() throws BackupException {
             long end = end();
             LogSegmentName beyond = segmentIterator.firstAfterGap();
             FullBackupName nextFull = backupCatalog.fullBackups().keySet().stream()

@@ -56,68 +56,69 @@ final class AgentMembership {
     /// Applies an update about an agent if it is new, and queues it to be passed on.
     ///
     /// @param from the name of the agent that made the observation
-    void update(Agent news, String from) {
-        if (state.isSelf(news.name())) {
-            updateSelf(news);
+    void update(Agent reported, String from) {
+        if (state.isSelf(reported.name())) {
+            updateSelf(reported);
             return;
         }
-        Agent known = state.agents.get(news.name());
-        if (known == null ? news.status().isLive() : news.supersedes(known)) {
-            accept(news, from);
-        } else if (known != null && news.equals(known) && news.status() == AgentStatus.SUSPECT) {
-            Suspicion suspicion = suspicions.get(news.name());
+        Agent known = state.agents.get(reported.name());
+        if (known == null ? reported.status().isLive() : reported.supersedes(known)) {
+            accept(reported, from);
+        } else if (known != null && reported.equals(known) && reported.status() == AgentStatus.SUSPECT) {
+            Suspicion suspicion = suspicions.get(reported.name());
             if (suspicion != null && suspicion.confirm(from)) {
-                state.broadcasts.add(new GossipMessage.Update(news, from));
+                state.broadcasts.add(new GossipMessage.Update(reported, from));
             }
         }
     }
 
-    private void accept(Agent news, String from) {
-        Agent known = state.agents.get(news.name());
-        state.agents = state.agents.with(news);
+    private void accept(Agent reported, String from) {
+        Agent known = state.agents.get(reported.name());
+        state.agents = state.agents.with(reported);
         if (!isJoining) {
-            state.broadcasts.add(new GossipMessage.Update(news, from));
+            state.broadcasts.add(new GossipMessage.Update(reported, from));
         }
-        if (known == null || known.status() != news.status()) {
-            state.add(new GossipEffect.Changed(news));
+        if (known == null || known.status() != reported.status()) {
+            state.add(new GossipEffect.Changed(reported));
         }
-        if (news.status() == AgentStatus.SUSPECT) {
-            suspicions.put(news.name(), new Suspicion(state.options, state.nowNanos, state.agents.liveCount(), from));
+        if (reported.status() == AgentStatus.SUSPECT) {
+            suspicions.put(
+                    reported.name(), new Suspicion(state.options, state.nowNanos, state.agents.liveCount(), from));
         } else {
-            suspicions.remove(news.name());
+            suspicions.remove(reported.name());
         }
-        if (news.status().isLive()) {
-            endedNanos.remove(news.name());
+        if (reported.status().isLive()) {
+            endedNanos.remove(reported.name());
         } else {
-            endedNanos.putIfAbsent(news.name(), state.nowNanos);
+            endedNanos.putIfAbsent(reported.name(), state.nowNanos);
         }
-        if (news.status() == AgentStatus.FAILED) {
-            onFailed.accept(news);
+        if (reported.status() == AgentStatus.FAILED) {
+            onFailed.accept(reported);
         }
     }
 
-    private void updateSelf(Agent news) {
+    private void updateSelf(Agent reported) {
         Agent self = state.self;
-        if (news.equals(self) || self.status() == AgentStatus.LEFT) {
+        if (reported.equals(self) || self.status() == AgentStatus.LEFT) {
             return;
         }
-        if (news.incarnation() < self.incarnation()) {
+        if (reported.incarnation() < self.incarnation()) {
             // The sender has missed that this agent refuted the suspicion, so broadcast the current state again.
-            if (news.status() != AgentStatus.ALIVE && !state.broadcasts.contains(self.name())) {
+            if (reported.status() != AgentStatus.ALIVE && !state.broadcasts.contains(self.name())) {
                 state.broadcasts.add(new GossipMessage.Update(self, self.name()));
             }
             return;
         }
-        if (!news.address().equals(self.address())) {
-            state.add(new GossipEffect.NameConflict(news.address()));
+        if (!reported.address().equals(self.address())) {
+            state.add(new GossipEffect.NameConflict(reported.address()));
         }
-        state.self = new Agent(self.name(), self.address(), news.incarnation() + 1, AgentStatus.ALIVE);
+        state.self = new Agent(self.name(), self.address(), reported.incarnation() + 1, AgentStatus.ALIVE);
         state.agents = state.agents.with(state.self);
         state.broadcasts.add(new GossipMessage.Update(state.self, self.name()));
-        if (news.status() != AgentStatus.ALIVE) {
+        if (reported.status() != AgentStatus.ALIVE) {
             state.localHealth.suspected();
         }
-        if (!news.status().isLive()) {
+        if (!reported.status().isLive()) {
             state.add(new GossipEffect.Refuted(state.self));
         }
     }

@@ -17,11 +17,11 @@ final class AlarmPolicy {
     private AlarmPolicy() {}
 
     static @Nullable Failure refusal(SortedSet<MemberAlarm> memberAlarms, Command command) {
-        if (isUp(memberAlarms, MemberAlarm.Kind.CORRUPT) && isWrite(command)) {
+        if (isRaised(memberAlarms, MemberAlarm.Kind.CORRUPT) && isWrite(command)) {
             return Failure.CORRUPT;
         }
         boolean isFull =
-                isUp(memberAlarms, MemberAlarm.Kind.NO_SPACE) || isUp(memberAlarms, MemberAlarm.Kind.DISK_FULL);
+                isRaised(memberAlarms, MemberAlarm.Kind.NO_SPACE) || isRaised(memberAlarms, MemberAlarm.Kind.DISK_FULL);
         return isFull && takesSpace(command) ? Failure.NO_SPACE : null;
     }
 
@@ -30,15 +30,15 @@ final class AlarmPolicy {
     static void clearForRemovedMembers(PendingState pendingState) {
         for (MemberAlarm memberAlarm : List.copyOf(pendingState.alarms())) {
             boolean isGone = pendingState.membership().removed().contains(memberAlarm.memberId());
-            boolean isItsOwn =
+            boolean isAboutMember =
                     memberAlarm.kind() == MemberAlarm.Kind.DIVERGED || memberAlarm.kind() == MemberAlarm.Kind.DISK_FULL;
-            if (isGone && isItsOwn) {
+            if (isGone && isAboutMember) {
                 pendingState.clear(memberAlarm);
             }
         }
     }
 
-    private static boolean isUp(SortedSet<MemberAlarm> memberAlarms, MemberAlarm.Kind kind) {
+    private static boolean isRaised(SortedSet<MemberAlarm> memberAlarms, MemberAlarm.Kind kind) {
         return memberAlarms.stream().anyMatch(memberAlarm -> memberAlarm.kind() == kind);
     }
 

@@ -343,12 +343,12 @@ final class PendingState {
 
     /// Clears an alarm. Returns false if the alarm was not raised.
     boolean clear(MemberAlarm memberAlarm) {
-        boolean wasUp = memberAlarms.remove(memberAlarm);
-        if (wasUp) {
+        boolean wasRaised = memberAlarms.remove(memberAlarm);
+        if (wasRaised) {
             batch().delete(Column.META, MetaRows.alarmKey(memberAlarm));
             hash.add(MetaRows.alarmKey(memberAlarm));
         }
-        return wasUp;
+        return wasRaised;
     }
 
     void configuration(byte[] encoded) {

@@ -90,8 +90,8 @@ final class PublishedReads {
                 }
                 CommandResult answer = result.apply(planned);
                 // Check again: a compaction during the read may have deleted some of the versions.
-                var late = planned.check(view.get());
-                return late == null ? answer : late;
+                var compactedMeanwhile = planned.check(view.get());
+                return compactedMeanwhile == null ? answer : compactedMeanwhile;
             } catch (MemoryBudget.Refused e) {
                 return new CommandResult.Failed(before.applied().revision(), e.failure());
             } catch (WorkBudget.Exceeded e) {

@@ -243,7 +243,7 @@ public final class LeaseManager {
         if (leaderInfo.isSelf()) {
             confirmed(leaderInfo.term(), reply, () -> renew(leaseIds));
         } else {
-            ask(
+            askLeader(
                     leaderInfo,
                     requestId -> new PeerMessage.KeepAlive(requestId, leaseIds),
                     PeerMessage.KeepAliveReply.class,
@@ -257,7 +257,7 @@ public final class LeaseManager {
         if (leaderInfo.isSelf()) {
             confirmed(leaderInfo.term(), reply, () -> life(leaseId));
         } else {
-            ask(
+            askLeader(
                     leaderInfo,
                     requestId -> new PeerMessage.LeaseQuery(requestId, leaseId),
                     PeerMessage.LeaseQueryReply.class,
@@ -303,7 +303,7 @@ public final class LeaseManager {
     ///
     /// @param replyReader extracts the result from the response; returns empty if the other member
     ///     is not the leader
-    private <A extends PeerMessage, T> void ask(
+    private <A extends PeerMessage, T> void askLeader(
             LeaderInfo leaderInfo,
             LongFunction<PeerMessage> queryFactory,
             Class<A> type,

@@ -204,13 +204,13 @@ final class LeaseTimers {
         }
         long idleNanos = byDue.isEmpty() ? Long.MAX_VALUE : byDue.first().dueNanos - nowNanos;
         if (!proposed.isEmpty()) {
-            idleNanos = Math.min(idleNanos, againNanos(proposed.firstEntry().getValue()) - nowNanos);
+            idleNanos = Math.min(idleNanos, retryAtNanos(proposed.firstEntry().getValue()) - nowNanos);
         }
         return Math.max(0, idleNanos);
     }
 
     /// Returns the time at which an expiry that was proposed but not applied is proposed again.
-    private static long againNanos(LeaseTimer expiring) {
+    private static long retryAtNanos(LeaseTimer expiring) {
         return expiring.fromNanos + PROPOSE_AGAIN_NANOS;
     }
 
@@ -247,7 +247,7 @@ final class LeaseTimers {
         Iterator<LeaseTimer> heads = proposed.values().iterator();
         while (expired.size() < EXPIRY_BATCH_MAX && heads.hasNext()) {
             LeaseTimer head = heads.next();
-            if (againNanos(head) - nowNanos > 0) {
+            if (retryAtNanos(head) - nowNanos > 0) {
                 return;
             }
             heads.remove();

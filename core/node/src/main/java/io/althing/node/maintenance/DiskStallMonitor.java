@@ -36,7 +36,9 @@ public final class DiskStallMonitor {
         if (nanos < timeoutNanos) {
             if (isStalled) {
                 isStalled = false;
-                LOG.log(System.Logger.Level.WARNING, "event=disk_answers");
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "event=disk_answers note=\"writes to the journal complete again\"");
             }
             return;
         }

@@ -48,9 +48,10 @@ public final class MemberReplacements {
         if (successor != null) {
             boolean isSameRequest =
                     !successor.hasStarted() && successor.peerUrls().equals(member.peerUrls());
-            answer.accept(isSameRequest ? "" : "member " + lost + " is being replaced by another member already");
+            answer.accept(
+                    isSameRequest ? "" : "member " + member.name() + " is being replaced by another member already");
         } else if (clusterMembership.isConnected(lost)) {
-            answer.accept("member " + lost + " is running");
+            answer.accept("member " + member.name() + " is running");
         } else {
             replace(member, answer);
         }

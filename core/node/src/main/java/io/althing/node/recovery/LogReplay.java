@@ -50,16 +50,16 @@ public final class LogReplay implements AutoCloseable {
     }
 
     private List<CommandResult> apply(LogEntry logEntry, CommandBatch batch, List<Command> commands) {
-        return store.apply(logEntry.term(), logEntry.index(), batch.time(), commands, new AsMembers(batch));
+        return store.apply(logEntry.term(), logEntry.index(), batch.time(), commands, new ReplaySupervisor(batch));
     }
 
     /// Makes the replay behave as the members did: it skips the lease handlers that they skipped,
     /// and continues after a command that throws an exception.
-    private static final class AsMembers implements ApplySupervisor {
+    private static final class ReplaySupervisor implements ApplySupervisor {
         private final CommandBatch batch;
         private int position;
 
-        AsMembers(CommandBatch batch) {
+        ReplaySupervisor(CommandBatch batch) {
             this.batch = batch;
         }
 

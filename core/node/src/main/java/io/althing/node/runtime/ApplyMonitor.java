@@ -177,7 +177,9 @@ final class ApplyMonitor implements ApplySupervisor {
                 LOG.log(Level.ERROR, "event=apply_stuck note=\"a write to the store does not end; check the disk\"");
             }
         } else if (!isStuck && health.isStuck) {
-            LOG.log(Level.WARNING, "event=apply_continues note=\"do not skip the command\"");
+            LOG.log(
+                    Level.WARNING,
+                    "event=apply_continues note=\"the slow step has finished; do not skip the command\"");
         }
         health.isStuck = isStuck;
         seenWork = current;

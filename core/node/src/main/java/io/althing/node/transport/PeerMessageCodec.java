@@ -32,8 +32,8 @@ public final class PeerMessageCodec {
     private static final int SNAPSHOT_END = 28;
     private static final int SNAPSHOT_ACK = 29;
     private static final int STATE_REPORT = 30;
-    private static final int SNAPSHOT_ORDER = 31;
-    private static final int SNAPSHOT_NEWS = 32;
+    private static final int SNAPSHOT_REQUEST = 31;
+    private static final int SNAPSHOT_PROGRESS = 32;
     private static final int HEALTH_QUERY = 33;
     private static final int HEALTH_REPLY = 34;
     private static final int CLOCK_QUERY = 35;
@@ -89,15 +89,15 @@ public final class PeerMessageCodec {
                         .writeLong(transferId)
                         .writeLong(sequence)
                         .writeByte(ackStatus.ordinal());
-            case PeerMessage.SnapshotRequest(var orderId, var to, var term, var indexMin) ->
-                out.writeByte(SNAPSHOT_ORDER)
-                        .writeLong(orderId)
+            case PeerMessage.SnapshotRequest(var requestId, var to, var term, var indexMin) ->
+                out.writeByte(SNAPSHOT_REQUEST)
+                        .writeLong(requestId)
                         .writeLong(to.value())
                         .writeLong(term)
                         .writeLong(indexMin);
-            case PeerMessage.SnapshotProgress(var orderId, var to, var index, var snapshotStatus) ->
-                out.writeByte(SNAPSHOT_NEWS)
-                        .writeLong(orderId)
+            case PeerMessage.SnapshotProgress(var requestId, var to, var index, var snapshotStatus) ->
+                out.writeByte(SNAPSHOT_PROGRESS)
+                        .writeLong(requestId)
                         .writeLong(to.value())
                         .writeLong(index)
                         .writeByte(snapshotStatus.ordinal());
@@ -152,10 +152,10 @@ public final class PeerMessageCodec {
                 new PeerMessage.SnapshotChunk(in.readLong(), in.readLong(), readText(in), in.readLong(), readBytes(in));
             case SNAPSHOT_END -> new PeerMessage.SnapshotEnd(in.readLong(), readBytes(in));
             case SNAPSHOT_ACK -> new PeerMessage.SnapshotAck(in.readLong(), in.readLong(), ackStatus(in));
-            case SNAPSHOT_ORDER ->
+            case SNAPSHOT_REQUEST ->
                 new PeerMessage.SnapshotRequest(
                         in.readLong(), new MemberId(in.readLong()), in.readLong(), in.readLong());
-            case SNAPSHOT_NEWS ->
+            case SNAPSHOT_PROGRESS ->
                 new PeerMessage.SnapshotProgress(
                         in.readLong(), new MemberId(in.readLong()), in.readLong(), snapshotStatus(in));
             case HEALTH_QUERY -> new PeerMessage.HealthQuery(in.readLong());

@@ -61,12 +61,12 @@ public sealed interface Command
     /// them, so that it is not mistaken for a member.
     private Command withUser(Caller caller) {
         String user = caller.user();
-        boolean isTakenForAMembers = this instanceof RaiseAlarm
+        boolean looksLikeMemberCommand = this instanceof RaiseAlarm
                 || this instanceof ClearAlarm
                 || this instanceof Compact
                 || this instanceof MembershipChange.Replace;
         if (user == null) {
-            return isTakenForAMembers ? new Authenticated("", this) : this;
+            return looksLikeMemberCommand ? new Authenticated("", this) : this;
         }
         return new Authenticated(user, this);
     }

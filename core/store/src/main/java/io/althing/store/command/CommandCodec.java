@@ -123,12 +123,12 @@ public final class CommandCodec {
         int kind = in.readByte();
         if (kind == AUDITED) {
             return new Command.Audited(
-                    AuditRecord.readOrigin(in), AuditRecord.readAction(in), readAsked(in.readByte(), in));
+                    AuditRecord.readOrigin(in), AuditRecord.readAction(in), readWithUser(in.readByte(), in));
         }
-        return readAsked(kind, in);
+        return readWithUser(kind, in);
     }
 
-    private static Command readAsked(int firstKind, ByteReader in) {
+    private static Command readWithUser(int firstKind, ByteReader in) {
         if (firstKind != AUTHENTICATED && firstKind != OTHER_USER) {
             return readPlain(firstKind, in);
         }

@@ -11,7 +11,7 @@ final class MembershipChangeCodec {
     private static final int REMOVE = 41;
     private static final int UPDATE = 42;
     private static final int PROMOTE = 43;
-    private static final int HOLD = 44;
+    private static final int CANCEL_PROMOTION = 44;
     private static final int REPLACE = 45;
 
     private MembershipChangeCodec() {}
@@ -34,7 +34,8 @@ final class MembershipChangeCodec {
             case MembershipChange.Update(var id, var peerUrls) ->
                 CommandFields.writeTexts(out.writeByte(UPDATE).writeLong(id), peerUrls);
             case MembershipChange.Promote(var id) -> out.writeByte(PROMOTE).writeLong(id);
-            case MembershipChange.CancelPromotion(var id) -> out.writeByte(HOLD).writeLong(id);
+            case MembershipChange.CancelPromotion(var id) ->
+                out.writeByte(CANCEL_PROMOTION).writeLong(id);
         }
     }
 
@@ -70,7 +71,7 @@ final class MembershipChangeCodec {
             case UPDATE -> new MembershipChange.Update(in.readLong(), CommandFields.readTexts(in));
             case PROMOTE -> new MembershipChange.Promote(in.readLong());
             case REPLACE -> new MembershipChange.Replace(in.readLong(), in.readLong(), CommandFields.readTexts(in));
-            case HOLD -> new MembershipChange.CancelPromotion(in.readLong());
+            case CANCEL_PROMOTION -> new MembershipChange.CancelPromotion(in.readLong());
             default -> throw new IllegalArgumentException("unknown kind of change of members: " + kind);
         };
     }

@@ -94,12 +94,12 @@ record MemoryContent(long number, List<Tree<Row>> columns, long sizeBytes) {
 
         void deleteRange(Column column, byte[] from, byte[] to) {
             var rows = columns.get(column.ordinal()).current();
-            var doomed = new ArrayList<byte[]>();
+            var keysToDelete = new ArrayList<byte[]>();
             var cursor = rows.ascending(rows.rank(from));
             for (int left = rows.rank(to) - rows.rank(from); left > 0 && cursor.next(); left--) {
-                doomed.add(cursor.entry().key());
+                keysToDelete.add(cursor.entry().key());
             }
-            doomed.forEach(key -> delete(column, key));
+            keysToDelete.forEach(key -> delete(column, key));
         }
 
         MemoryContent publish() {

@@ -120,7 +120,7 @@ public final class RocksDbDirectory implements EngineDirectory {
             } catch (IOException e) {
                 // After a failed rename it is unknown which directory is current on disk. Stop, and let the restart
                 // find out.
-                throw new EngineFailure("cannot put " + staging + " in force", e);
+                throw new EngineFailure("cannot replace the store by the snapshot in " + staging, e);
             }
         }
 

@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
 public final class PastIndexCache {
     /// The maximum number of cached indexes, and so of paginated reads at different revisions that
     /// profit at the same time.
-    private static final int HELD_MAX = 4;
+    private static final int CACHED_MAX = 4;
 
     /// The maximum number of changes to undo for one index. Undoing a change costs one read of
     /// about 5 us.
-    private static final long TAKEN_BACK_MAX = 16_384;
+    private static final long UNDONE_CHANGES_MAX = 16_384;
 
     /// A cached index is dropped when it is this many revisions old, because it then shares little
     /// with the current index.
     private static final long BEHIND_MAX = 32_768;
 
-    private static final int ASK_EVERY = 256;
+    private static final int CANCEL_CHECK_EVERY = 256;
 
     private record Held(long revision, Tree<KeyEntry> keys) {}
 
@@ -65,7 +65,7 @@ public final class PastIndexCache {
             }
         }
         long changes = presentRevision - revision;
-        if (changes > TAKEN_BACK_MAX || changes > IndexRanges.count(present, range)) {
+        if (changes > UNDONE_CHANGES_MAX || changes > IndexRanges.count(present, range)) {
             return null;
         }
         var keys = undoChanges(present, presentRevision, revision, memoryBudget);
@@ -73,11 +73,11 @@ public final class PastIndexCache {
             return null;
         }
         var made = new Held(revision, keys);
-        var next = new ArrayList<Held>(HELD_MAX);
+        var next = new ArrayList<Held>(CACHED_MAX);
         next.add(made);
         held.stream()
                 .filter(each -> each.revision != revision)
-                .limit(HELD_MAX - 1)
+                .limit(CACHED_MAX - 1)
                 .forEach(next::add);
         held = List.copyOf(next);
         return made.keys;
@@ -96,10 +96,10 @@ public final class PastIndexCache {
                 if (ChangeKey.keyspace(row) != KeyspaceId.CLIENTS || !seen.add(Bytes.wrap(ChangeKey.userKey(row)))) {
                     continue;
                 }
-                if (seen.size() > TAKEN_BACK_MAX) {
+                if (seen.size() > UNDONE_CHANGES_MAX) {
                     return null;
                 }
-                if (seen.size() % ASK_EVERY == 0) {
+                if (seen.size() % CANCEL_CHECK_EVERY == 0) {
                     memoryBudget.reserve(0);
                 }
                 var first = ChangeRecord.decodeHead(cursor.valueHead(ChangeRecord.MAX_HEAD_BYTES));

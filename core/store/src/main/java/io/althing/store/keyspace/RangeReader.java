@@ -72,35 +72,35 @@ public final class RangeReader {
             return readInKeyOrder(source, keys, query, count, memoryBudget);
         }
         var filterCollector = new FilterCollector(query, memoryBudget);
-        show(keys, query.range(), charged(source, false, filterCollector));
+        visitRange(keys, query.range(), charged(source, false, filterCollector));
         return answer(source, query, filterCollector.pairs, count, memoryBudget);
     }
 
     /// Reads one page of a range in key order. The caller must have checked the revision. The
     /// result has a count of keys only if counting is cheap.
-    public static CommandResult.Range page(Source source, RangePageQuery piece, MemoryBudget memoryBudget) {
-        if (!piece.keysOnly() && isUnchangedKey(source, piece)) {
-            return readSingle(source, source.keys(), RangeQuery.of(piece.range()), memoryBudget);
+    public static CommandResult.Range page(Source source, RangePageQuery pageQuery, MemoryBudget memoryBudget) {
+        if (!pageQuery.keysOnly() && isUnchangedKey(source, pageQuery)) {
+            return readSingle(source, source.keys(), RangeQuery.of(pageQuery.range()), memoryBudget);
         }
-        var keys = keys(source, piece.range(), piece.revision(), memoryBudget);
-        var taken = new PageCollector(piece, memoryBudget);
+        var keys = keys(source, pageQuery.range(), pageQuery.revision(), memoryBudget);
+        var taken = new PageCollector(pageQuery, memoryBudget);
         if (keys == null) {
-            source.at(piece.range(), piece.revision(), taken);
+            source.at(pageQuery.range(), pageQuery.revision(), taken);
         } else {
-            show(keys, piece.range(), taken);
+            visitRange(keys, pageQuery.range(), taken);
         }
-        var pairs = piece.keysOnly() ? taken.pairs : source.withValues(taken.pairs, memoryBudget.alreadyReserved());
-        long count = keys == null ? RangePageQuery.NOT_COUNTED : IndexRanges.count(keys, piece.range());
+        var pairs = pageQuery.keysOnly() ? taken.pairs : source.withValues(taken.pairs, memoryBudget.alreadyReserved());
+        long count = keys == null ? RangePageQuery.NOT_COUNTED : IndexRanges.count(keys, pageQuery.range());
         return new CommandResult.Range(source.revision(), pairs, count, taken.hasMore);
     }
 
     /// Returns whether the query is for a single key that has not changed since the query's
     /// revision. Such a read needs no history, and is common when a transaction reads at its
     /// snapshot.
-    private static boolean isUnchangedKey(Source source, RangePageQuery piece) {
-        return piece.range().isSingle()
-                && source.keys().get(piece.range().from().array()) instanceof KeyEntry entry
-                && (piece.revision() <= 0 || entry.modRevision <= piece.revision());
+    private static boolean isUnchangedKey(Source source, RangePageQuery pageQuery) {
+        return pageQuery.range().isSingle()
+                && source.keys().get(pageQuery.range().from().array()) instanceof KeyEntry entry
+                && (pageQuery.revision() <= 0 || entry.modRevision <= pageQuery.revision());
     }
 
     private static @Nullable Tree<KeyEntry> keys(
@@ -121,7 +121,7 @@ public final class RangeReader {
         };
     }
 
-    private static void show(Tree<KeyEntry> keys, KeyRange range, Visitor visitor) {
+    private static void visitRange(Tree<KeyEntry> keys, KeyRange range, Visitor visitor) {
         int left = IndexRanges.count(keys, range);
         var cursor = keys.ascending(IndexRanges.firstRank(keys, range));
         while (left-- > 0
@@ -225,7 +225,7 @@ public final class RangeReader {
 
     /// Collects pairs, and stops when the client has cancelled the request.
     private abstract static class PairCollector implements Visitor {
-        private static final int ASK_EVERY = 1_024;
+        private static final int CANCEL_CHECK_EVERY = 1_024;
 
         final List<KeyValue> pairs = new ArrayList<>();
         final MemoryBudget memoryBudget;
@@ -236,7 +236,7 @@ public final class RangeReader {
         }
 
         void count() {
-            if (++seen % ASK_EVERY == 0) {
+            if (++seen % CANCEL_CHECK_EVERY == 0) {
                 memoryBudget.reserve(0);
             }
         }
@@ -287,22 +287,22 @@ public final class RangeReader {
 
     /// Keeps pairs until the page is full.
     private static final class PageCollector extends PairCollector {
-        private final RangePageQuery piece;
+        private final RangePageQuery pageQuery;
         private long bytes;
         private boolean hasMore;
 
-        PageCollector(RangePageQuery piece, MemoryBudget memoryBudget) {
+        PageCollector(RangePageQuery pageQuery, MemoryBudget memoryBudget) {
             super(memoryBudget);
-            this.piece = piece;
+            this.pageQuery = pageQuery;
         }
 
         @Override
         public boolean visit(KeyValue bare, int valueBytes) {
-            if (pairs.size() >= piece.pairsMax() || bytes >= piece.bytesMax()) {
+            if (pairs.size() >= pageQuery.pairsMax() || bytes >= pageQuery.bytesMax()) {
                 hasMore = true;
                 return false;
             }
-            long taken = MemoryBudget.sizeWithoutValue(bare) + (piece.keysOnly() ? 0 : valueBytes);
+            long taken = MemoryBudget.sizeWithoutValue(bare) + (pageQuery.keysOnly() ? 0 : valueBytes);
             memoryBudget.reserve(taken);
             bytes += taken;
             pairs.add(bare);

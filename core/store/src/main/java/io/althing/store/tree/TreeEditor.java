@@ -194,12 +194,13 @@ public final class TreeEditor<E extends TreeEntry> {
             left.append(right, rightLow);
             innerNode.removeChild(position + 1);
         } else {
-            even(innerNode, position, left, right.editable(editToken), rightLow, together / 2);
+            redistribute(innerNode, position, left, right.editable(editToken), rightLow, together / 2);
         }
         innerNode.counts[position] = left.count();
     }
 
-    private void even(InnerNode innerNode, int position, TreeNode left, TreeNode right, byte[] rightLow, int leftSize) {
+    private void redistribute(
+            InnerNode innerNode, int position, TreeNode left, TreeNode right, byte[] rightLow, int leftSize) {
         TreeNode moved;
         if (left.size > leftSize) {
             moved = left.splitOff(leftSize, editToken);

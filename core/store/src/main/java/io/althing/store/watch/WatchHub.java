@@ -45,11 +45,11 @@ public final class WatchHub {
     /// that is cheaper than checking the new ranges one by one.
     private RangeIndex rangeIndex = new RangeIndex(List.of());
 
-    /// The groups that are not yet in the index. `askedRecent` counts the checks that this has
+    /// The groups that are not yet in the index. `recentChecks` counts the checks that this has
     /// cost.
     private final Set<WatchGroup> recent = new LinkedHashSet<>();
 
-    private long askedRecent;
+    private long recentChecks;
 
     /// The number of groups that are still in the index but have no watchers.
     private int emptyGroups;
@@ -178,7 +178,7 @@ public final class WatchHub {
         rangeIndex().forEachWith(key, found::add);
         int indexed = found.size();
         found.removeIf(group -> group.isRemoved);
-        askedRecent += recent.size() + indexed - found.size();
+        recentChecks += recent.size() + indexed - found.size();
         for (var group : recent) {
             if (group.range().contains(key)) {
                 found.add(group);
@@ -219,12 +219,12 @@ public final class WatchHub {
 
     private RangeIndex rangeIndex() {
         int known = rangeIndex.size();
-        boolean isCostly = askedRecent > INDEXING_COST * (known + recent.size());
-        boolean isHollow = emptyGroups > known / 2 + INDEXING_COST;
-        if (isCostly || isHollow) {
+        boolean isCostly = recentChecks > INDEXING_COST * (known + recent.size());
+        boolean isMostlyEmpty = emptyGroups > known / 2 + INDEXING_COST;
+        if (isCostly || isMostlyEmpty) {
             rangeIndex = new RangeIndex(ranges.values());
             recent.clear();
-            askedRecent = 0;
+            recentChecks = 0;
             emptyGroups = 0;
         }
         return rangeIndex;
