@@ -29,14 +29,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Serves clients of Consul's HTTP API.
+/// The running Consul protocol of one member. It assembles the routes of the HTTP API.
 final class ConsulProtocol implements Protocol {
     private final int requestBytesMax;
     private final ApiMetrics metrics = new ApiMetrics();
     private final OtherDatacenters otherDatacenters;
     private final ConsulApi api;
 
-    /// @param ready registers the node of this member; completes when that is done
+    /// @param ready starts registering this member's node, and returns a future that completes when
+    ///     the node is registered
     /// @throws IOException if the certificate authorities of another data centre cannot be read
     ConsulProtocol(ProtocolContext context, Supplier<CompletableFuture<Void>> ready, boolean isBootstrapOpen)
             throws IOException {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The name and the settings of the protocol.
+/// Declares the name, the settings and the port of the Consul protocol, and starts the protocol.
 public final class ConsulProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 8500, "where Consul's clients connect");

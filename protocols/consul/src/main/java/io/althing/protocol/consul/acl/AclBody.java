@@ -20,9 +20,10 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 
-/// The body of a request that writes a policy, a role or a token. Methods throw an [ApiException].
+/// Parses the body of a request that writes a policy, a role or a token. Its methods throw an
+/// [ApiException] for invalid input.
 ///
-/// @param view resolves the names in links
+/// @param view used to look up the policies and roles that the body refers to
 record AclBody(JsonFields fields, AclView view, String datacenter) {
     private static final int DESCRIPTION_LENGTH_MAX = 4_096;
 
@@ -33,10 +34,10 @@ record AclBody(JsonFields fields, AclView view, String datacenter) {
         return UUID.fromString(text);
     }
 
-    /// Returns the ID in the path, else that in the body, else a new one. Consul takes none for a new
-    /// policy or role; here they can keep the ID that they had there.
+    /// Returns the ID from the path, or else from the body, or else a new random ID. Unlike Consul,
+    /// this accepts an ID for a new policy or role, so that migrated ones can keep their IDs.
     ///
-    /// @param inPath empty for none
+    /// @param inPath the ID in the path, or an empty string if there is none
     UUID idOf(String field, String inPath) {
         String inBody = fields.text(field);
         if (!inPath.isEmpty() && !inBody.isEmpty() && !inPath.equalsIgnoreCase(inBody)) {
@@ -77,7 +78,7 @@ record AclBody(JsonFields fields, AclView view, String datacenter) {
         return new AclRole(id, name(fields.text("Name"), "Role"), description(), links(List.of()));
     }
 
-    /// Returns a token without a secret, for a change of the description and the links.
+    /// Returns the token that the body describes, without its secret, creation time and expiry.
     AclToken token(UUID accessor) {
         if (!fields.text("Rules").isEmpty() || !fields.text("AuthMethod").isEmpty()) {
             throw ApiException.badRequest("Invalid Token: Rules and AuthMethod cannot be set: link it to a policy");
@@ -90,7 +91,8 @@ record AclBody(JsonFields fields, AclView view, String datacenter) {
         return new AclToken(accessor, Bytes.EMPTY, description(), links(roles), fields.flag("Local"), 0, 0);
     }
 
-    /// Returns when a new token expires; 0 for never.
+    /// Returns the expiry time of a new token in milliseconds since the epoch, or 0 if it never
+    /// expires.
     long expiresMillis(long nowMillis) {
         Duration ttl = fields.duration("ExpirationTTL");
         long given = givenExpiry();
@@ -104,7 +106,7 @@ record AclBody(JsonFields fields, AclView view, String datacenter) {
         return expires;
     }
 
-    /// Returns `ExpirationTime`; 0 if there is none.
+    /// Returns the field `ExpirationTime` in milliseconds since the epoch, or 0 if it is not set.
     long givenExpiry() {
         String time = fields.text("ExpirationTime");
         try {

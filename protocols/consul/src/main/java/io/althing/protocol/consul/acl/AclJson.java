@@ -16,9 +16,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
 
-/// Policies, roles and tokens as Consul's clients read them.
+/// Converts policies, roles and tokens into Consul's JSON.
 final class AclJson {
-    /// What Consul shows in place of a secret that the caller may not see.
+    /// The text that Consul shows in place of a secret that the caller may not see.
     static final String HIDDEN = "<hidden>";
 
     private AclJson() {}
@@ -37,7 +37,7 @@ final class AclJson {
     }
 
     private static JsonObject ended(JsonObject json, Stored<?> stored) {
-        // Clients only compare it, so any value will do that changes with the content.
+        // Clients only compare the hash, so any value works that changes with the content.
         json.addProperty(
                 "Hash",
                 Base64.getEncoder()
@@ -115,7 +115,7 @@ final class AclJson {
         }
     }
 
-    /// A user of the cluster in the form of a token.
+    /// Describes a user of the cluster as if it were a Consul token.
     static JsonObject user(User user, String secret) {
         var roles = new JsonArray();
         user.roles().forEach(role -> roles.add(named(derivedId("role " + role), role)));
@@ -131,7 +131,7 @@ final class AclJson {
         return token;
     }
 
-    /// Clients expect UUIDs.
+    /// Derives a stable UUID from a name, because clients expect IDs to be UUIDs.
     private static UUID derivedId(String name) {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }

@@ -19,8 +19,9 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The reads of `/v1/acl`. Clients tell by the status that something is missing, and that differs: 403
-/// for the ID of a token or a policy, and 404 for a role or a name.
+/// Handles the reads of `/v1/acl`. Clients recognise a missing object by the HTTP status, which
+/// varies as in Consul: 403 for a token or policy that is looked up by ID, and 404 for a role or a
+/// lookup by name.
 final class AclReads {
     private static final Bytes PERMISSION = Bytes.utf8(AclRule.ACL);
 
@@ -135,7 +136,7 @@ final class AclReads {
                         ""));
     }
 
-    /// Needs no permission.
+    /// Responds with the caller's own token. This needs no permission.
     static void self(ApiCall call) {
         call.read(store -> {
             var view = new AclView(store.keys(ConsulModule.NUMBER));

@@ -10,12 +10,14 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// `/v1/acl`: policies, roles and tokens. They stand for users and roles of the cluster, so they are
-/// served while its authentication is on.
+/// The routes of `/v1/acl` for policies, roles and tokens. These objects map to users and roles of
+/// the cluster, so the routes only work while the cluster's authentication is on.
 public final class AclRoutes {
     private AclRoutes() {}
 
-    /// @param isBootstrapOpen whether a client without a token may create the first one
+    /// Returns all routes.
+    ///
+    /// @param isBootstrapOpen whether a client without a token may create the first token
     public static List<ApiRoute> all(boolean isBootstrapOpen) {
         return Stream.of(
                         new ApiRoute(

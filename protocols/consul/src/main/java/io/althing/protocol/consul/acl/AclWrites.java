@@ -29,7 +29,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The writes of `/v1/acl`. All are in the audit log.
+/// Handles the writes of `/v1/acl`. Every write is recorded in the audit log.
 final class AclWrites {
     private static final KeyRange PERMISSION = KeyRange.single(Bytes.utf8(AclRule.ACL));
 
@@ -45,7 +45,9 @@ final class AclWrites {
         this.caller = caller;
     }
 
-    /// @param isOpen whether any client may do it, as in Consul
+    /// Creates the first management token.
+    ///
+    /// @param isOpen whether any client may do this without a login, as in Consul
     static void bootstrap(ApiCall call, boolean isOpen) {
         var writes = new AclWrites(call, isOpen ? Caller.of(User.ROOT) : call.caller());
         writes.withBody(body -> {
@@ -59,7 +61,8 @@ final class AclWrites {
         });
     }
 
-    /// The permission comes first: errors about the body tell which names exist.
+    /// Checks the caller's permission, then parses the body and passes it to `next`. The permission
+    /// is checked first, because errors about the body reveal which names exist.
     private void withBody(Consumer<AclBody> next) {
         call.read(store -> {
             if (store.authorizer().checkWrite(caller, PERMISSION) != null) {
@@ -73,7 +76,9 @@ final class AclWrites {
         });
     }
 
-    /// @param id empty for a new one
+    /// Creates or updates a policy.
+    ///
+    /// @param id the ID of the policy to update, or an empty string to create one
     void putPolicy(String id) {
         withBody(body -> {
             AclPolicy policy = body.policy(body.idOf("ID", id));
@@ -83,7 +88,9 @@ final class AclWrites {
         });
     }
 
-    /// @param id empty for a new one
+    /// Creates or updates a role.
+    ///
+    /// @param id the ID of the role to update, or an empty string to create one
     void putRole(String id) {
         withBody(body -> {
             AclRole role = body.role(body.idOf("ID", id));
@@ -114,10 +121,13 @@ final class AclWrites {
         });
     }
 
-    /// @param givenSecret empty for a new one
+    /// Creates a token from a draft.
+    ///
+    /// @param givenSecret the secret that the client chose, or an empty string to generate one
     private void create(AclToken draft, String givenSecret, long expiresMillis, Change change) {
         String secret = givenSecret.isEmpty() ? UUID.randomUUID().toString() : givenSecret;
-        // Consul takes any text as the initial management token, which has to keep working. An accessor is no secret.
+        // Accept more than UUIDs: Consul allows any text as the initial management token, and such tokens must keep
+        // working. The accessor is not secret, so it cannot be the secret.
         if (!secret.matches("[!-9;-~]{16,256}")
                 || secret.equalsIgnoreCase(draft.accessor().toString())) {
             throw ApiException.badRequest("Invalid Token: SecretID must be a UUID, or another text of 16 to 256"

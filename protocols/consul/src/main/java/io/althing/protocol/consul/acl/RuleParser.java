@@ -13,16 +13,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Reads the rules of a policy, in HCL or JSON. Unlike Consul, it refuses a word that it does not
-/// know: a misspelt rule that denies would otherwise have no effect.
+/// Parses the rules of a policy, which are in HCL or JSON. Unlike Consul, it rejects unknown
+/// keywords, because a misspelt deny rule would otherwise have no effect.
 final class RuleParser {
     private static final String PREFIX = "_prefix";
 
-    /// Rules for what the cluster does not have. Existing policies have them.
+    /// Rules for features that the cluster does not have. They are accepted and ignored, because
+    /// existing policies contain them.
     private static final Set<String> WITHOUT_EFFECT = Set.of("keyring", "mesh", "peering");
 
     private RuleParser() {}
 
+    /// Parses the text of a policy into its rules.
+    ///
     /// @throws ApiException if the text is not valid
     static List<AclRule> parse(String text) {
         try {
@@ -64,7 +67,7 @@ final class RuleParser {
         return disposition(fields.getFirst(), word.startsWith("key"));
     }
 
-    /// In JSON, a block can be a list of objects.
+    /// Returns the fields of a block. In JSON, a block can also be written as a list of objects.
     private static List<Member> membersOf(Item item, String place) {
         return switch (item) {
             case Members(var members) -> members;

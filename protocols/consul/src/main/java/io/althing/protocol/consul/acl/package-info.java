@@ -1,4 +1,4 @@
-/// Calls about tokens and permissions.
+/// The routes of `/v1/acl`, which manage Consul's tokens, policies and roles.
 @NullMarked
 package io.althing.protocol.consul.acl;
 

@@ -25,7 +25,7 @@ import io.althing.protocol.consul.registry.RegistryReader;
 import io.althing.protocol.consul.registry.Scope;
 import java.util.List;
 
-/// The health checks on the node of this member.
+/// The routes that list, register and update the health checks on the agent's node.
 final class AgentChecks {
 
     private AgentChecks() {}
@@ -86,8 +86,9 @@ final class AgentChecks {
         report(call, HealthText.parse(fields.text("Status")), fields.text("Output"));
     }
 
-    /// A report that changes nothing but the time only renews the lease of the check: most reports are
-    /// such heartbeats, and need no log entry.
+    /// Records the health that a client reports for a check. Most reports are heartbeats that
+    /// change neither the health nor the output. These only renew the check's lease, and need no
+    /// log entry.
     private static void report(ApiCall call, Health health, String text) {
         AgentNodes.findReportedCheck(call, call.part(0), (view, id) -> {
             var known = view.check(id);
@@ -130,7 +131,7 @@ final class AgentChecks {
                             if (outcome instanceof Outcome.Answered<Long>(var ttlSeconds) && ttlSeconds > 0) {
                                 call.respondOk();
                             } else {
-                                // It has just expired.
+                                // The lease has just expired or could not be renewed, so write the report.
                                 RegistryProposer.write(call, List.of(operation), call::respondOk);
                             }
                         }));

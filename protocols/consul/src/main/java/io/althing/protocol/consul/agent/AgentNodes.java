@@ -23,13 +23,15 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/// Finds the check or the instance that a client means. Ids belong to the node of one member, as they
-/// belong to one agent in Consul. Only while a member is down do the others stand in for it, so that
-/// its clients can keep their instances healthy, and remove them.
+/// Finds the check or the instance that a client refers to by ID. An ID belongs to the node of one
+/// member, just as it belongs to one agent in Consul. While a member is down, the other members
+/// also accept its IDs, so that its clients can keep their instances healthy or remove them.
 final class AgentNodes {
     private AgentNodes() {}
 
-    /// @param next takes the current registry and the check with this name, which may not exist
+    /// Finds the check for which a client reports health.
+    ///
+    /// @param next receives the current registry and the ID of the check, which may not exist
     static void findReportedCheck(ApiCall call, String name, BiConsumer<RegistryView, CheckId> next) {
         var own = new CheckId(call.agentNode(), name);
         Predicate<RegistryView> isOwn = view -> view.check(own) != null || name.equals(MemberCheck.NAME);
@@ -42,11 +44,12 @@ final class AgentNodes {
         });
     }
 
-    /// Finds an instance that a client removes or takes out of service. The id alone does not tell a
-    /// client of a failed member from one that repeats the removal of its own instance. The machine
-    /// does: Consul has one agent on each, so an id is unique there.
+    /// Finds the instance that a client wants to remove or put into maintenance mode. An instance
+    /// of a failed member is only chosen if it has the client's IP address. The ID alone is not
+    /// enough: the client might be repeating the removal of its own instance with the same ID. On
+    /// one machine an ID is unique, because Consul runs one agent per machine.
     ///
-    /// @param next takes the current registry and the instance with this name, which may not exist
+    /// @param next receives the current registry and the ID of the instance, which may not exist
     static void findInstance(ApiCall call, String name, BiConsumer<RegistryView, InstanceId> next) {
         var own = new InstanceId(call.agentNode(), name);
         Predicate<RegistryView> isOwn = view -> view.instance(own) != null || name.equals(MemberCheck.INSTANCE);
@@ -69,7 +72,8 @@ final class AgentNodes {
         });
     }
 
-    /// Loopback tells nothing: all members of a cluster may share that machine.
+    /// Returns whether the host is the client's IP address. A loopback address never matches,
+    /// because all members of a cluster may run on the same machine.
     private static boolean isMachineOfClient(ApiCall call, String host) {
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
         return address != null
@@ -90,9 +94,12 @@ final class AgentNodes {
                 + "; to take it out of service, use \"althing ctl services drain\"");
     }
 
-    /// @param isOwn whether the client means something on the node that it talks to
-    /// @param next takes the current registry and the nodes of the members that are down; none if the
-    ///     client means its own node
+    /// Finds the nodes of the members that are down, unless the request concerns the agent's own
+    /// node.
+    ///
+    /// @param isOwn tests whether the requested check or instance is on the agent's own node
+    /// @param next receives the current registry and the nodes. The list is empty if the request
+    ///     concerns the agent's own node
     private static void findFailedMembers(
             ApiCall call, Predicate<RegistryView> isOwn, BiConsumer<RegistryView, List<String>> next) {
         call.read(store -> {

@@ -24,10 +24,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// `/v1/agent`: what clients ask the agent on their machine. Each member is an agent, whose node has
-/// the name of the member.
+/// The routes of `/v1/agent`, which Consul's clients call on their local agent. Each member acts as
+/// an agent, and its node has the member's name.
 public final class AgentRoutes {
-    /// The version of Consul whose API this is: clients compare it to find out which calls there are.
+    /// The Consul version that this API reports. Clients use it to find out which routes are
+    /// available.
     public static final String API_VERSION = "1.22.0";
 
     private static final int STATUS_ALIVE = 1;
@@ -58,7 +59,7 @@ public final class AgentRoutes {
                 .toList();
     }
 
-    /// A call about this member itself, which needs the permission to read it.
+    /// Returns a route that describes this member. It requires read permission for `agent/NODE`.
     private static ApiRoute aboutAgent(String path, Consumer<ApiCall> handler) {
         return ApiRoute.get(path, call -> {
             call.requireRead(Bytes.utf8("agent/" + call.environment().agentNode()));
@@ -66,7 +67,8 @@ public final class AgentRoutes {
         });
     }
 
-    /// An agent passes the request on for the check of the permission, and reloads after the status 501.
+    /// Checks the permission to reload, and then responds with the status 501. An agent forwards
+    /// its reload requests here only for this check, and reloads its files when it gets 501.
     private static void reload(ApiCall call) {
         if (!call.mayWrite(call.caller(), Bytes.utf8("agent/" + call.agentNode()))) {
             throw ApiException.permissionDenied();
@@ -102,7 +104,7 @@ public final class AgentRoutes {
         call.respond(self);
     }
 
-    /// What `consul info` prints. Scripts look there for the leader.
+    /// Returns the statistics that `consul info` prints. Scripts use them to find the leader.
     private static JsonObject stats(Member member) {
         var status = member.status();
         var consul = new JsonObject();
@@ -134,7 +136,8 @@ public final class AgentRoutes {
     private static JsonObject member(ApiCall call, MemberView member, boolean isAlive) {
         URI url = URI.create("tcp://" + address(member));
         var json = new JsonObject();
-        // In Consul's list of all data centres. Prometheus' exporter reports a cluster without that as down.
+        // Consul appends the data centre in the WAN member list. Without it, Prometheus' exporter reports the
+        // cluster as down.
         String suffix =
                 call.parameter("wan").isEmpty() ? "" : "." + call.environment().datacenter();
         json.addProperty("Name", member.name() + suffix);
@@ -202,7 +205,8 @@ public final class AgentRoutes {
         }
     }
 
-    /// Only this member's own address is joined already, whatever the state of the others.
+    /// Accepts a join only for this member's own address, where it does nothing. Other addresses
+    /// are rejected, because members do not join through this API.
     private static void join(ApiCall call) {
         var member = call.environment().member();
         boolean isOwn = member.members().stream()
@@ -217,7 +221,8 @@ public final class AgentRoutes {
         call.respondOk();
     }
 
-    /// As in Consul, the agent that responds stays: it is alive.
+    /// Accepts a forced leave only for the agent's own node, where it does nothing, as in Consul
+    /// for a live agent. Other nodes are rejected.
     private static void forceLeave(ApiCall call) {
         if (!call.part(0).equals(call.agentNode())) {
             throw new ApiException(
@@ -228,7 +233,7 @@ public final class AgentRoutes {
         call.respondOk();
     }
 
-    /// As an agent of Consul does without its service mesh.
+    /// Responds with the error of a Consul agent whose service mesh is disabled.
     private static void connect(ApiCall call) {
         throw new ApiException(500, "Connect must be enabled in order to use this endpoint");
     }

@@ -34,7 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// The service instances on the node of this member.
+/// The routes that list, register and deregister the service instances on the agent's node.
 final class AgentServices {
     private AgentServices() {}
 
@@ -76,7 +76,8 @@ final class AgentServices {
         return json;
     }
 
-    /// Clients compare this result by its hash, not by an index.
+    /// Responds with one instance. Clients wait for changes of this result by its hash, not by an
+    /// index.
     private static void get(ApiCall call) {
         String node = call.agentNode();
         var scope = Scope.node(node);
@@ -158,7 +159,7 @@ final class AgentServices {
             var check = new CheckId(instance.node(), CheckJson.SERVICE_MAINTENANCE + instance.name());
             var known = view.instance(instance);
             if (known == null) {
-                // As for a deregistration, only who may write the node learns which IDs it lacks.
+                // As with a deregistration, only a caller who may write the node learns that an ID does not exist.
                 RegistryProposer.checkPermission(
                         call,
                         RegistryRequest.of(new RegistryOperation.DeleteInstance(instance, RegistryOperation.ANY)));
@@ -167,7 +168,8 @@ final class AgentServices {
             Runnable set =
                     () -> MaintenanceMode.set(call, isEnabled, check, instance.name(), "Service Maintenance Mode");
             if (!isEnabled && view.stateWhenUp(known.value().definition()) != InstanceState.UP) {
-                // Consul's clients see the drain of an operator as maintenance mode.
+                // Consul's clients see an instance that an operator has drained as being in maintenance, so end the
+                // drain too.
                 var up = new RegistryOperation.OverrideState(instance, InstanceState.UP);
                 RegistryProposer.write(call, List.of(up), set);
             } else {
@@ -203,7 +205,8 @@ final class AgentServices {
         return health.get("AggregatedStatus").getAsString();
     }
 
-    /// The status of the response is that of the worst instance.
+    /// Responds with the health of all instances of a service on the agent's node. The HTTP status
+    /// reflects the worst instance.
     private static void healthOfAll(ApiCall call) {
         call.read(store -> {
             var reader = new RegistryReader(call, new RegistryView(store.keys(RegistryModule.NUMBER)));

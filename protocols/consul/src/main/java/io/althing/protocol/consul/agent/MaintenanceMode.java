@@ -11,12 +11,12 @@ import io.althing.protocol.consul.http.ApiException;
 import io.althing.protocol.consul.registry.RegistryProposer;
 import java.util.List;
 
-/// Takes a node or an instance out of service: it gets a critical check until the client turns the
-/// maintenance mode off.
+/// Implements maintenance mode, which takes a node or an instance out of service. It adds a
+/// critical check, and removes the check when the client turns the mode off.
 final class MaintenanceMode {
     private MaintenanceMode() {}
 
-    /// Whether the client turns the mode on, rather than off.
+    /// Returns the value of the required parameter `enable`.
     static boolean isEnabled(ApiCall call) {
         if (call.parameter("enable").isEmpty()) {
             throw ApiException.badRequest("Missing value for enable");
@@ -24,8 +24,10 @@ final class MaintenanceMode {
         return AgentServices.isOn(call, "enable");
     }
 
-    /// @param instance empty for the whole node
-    /// @param title for people
+    /// Turns maintenance mode on or off, and responds.
+    ///
+    /// @param instance the ID of the instance, or an empty string for the whole node
+    /// @param title the display name of the critical check
     static void set(ApiCall call, boolean isEnabled, CheckId id, String instance, String title) {
         if (isEnabled) {
             String reason = call.parameter("reason");

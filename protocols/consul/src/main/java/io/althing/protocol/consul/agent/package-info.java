@@ -1,4 +1,4 @@
-/// Calls to an agent. Members play that part: see [AgentRoutes].
+/// The routes of `/v1/agent`. Each member acts as a Consul agent; see [AgentRoutes].
 @NullMarked
 package io.althing.protocol.consul.agent;
 

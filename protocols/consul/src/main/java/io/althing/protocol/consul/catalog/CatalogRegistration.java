@@ -18,7 +18,8 @@ import io.althing.protocol.consul.registry.RegistryChanges;
 import io.althing.protocol.consul.registry.RegistryProposer;
 import java.util.List;
 
-/// Registers nodes, services and checks that no agent looks after, such as external ones.
+/// Registers and deregisters nodes, services and checks directly in the catalog. This is for those
+/// that no agent manages, such as external services.
 final class CatalogRegistration {
     private CatalogRegistration() {}
 
@@ -51,7 +52,7 @@ final class CatalogRegistration {
         });
     }
 
-    /// A registration without an ID keeps the one that the node has.
+    /// Returns the node with its existing ID filled in, if the registration has no ID.
     private static Node withKnownId(Node node, RegistryView view) {
         var known = view.node(node.name());
         return known == null || !node.id().isEmpty()
@@ -67,8 +68,8 @@ final class CatalogRegistration {
         }
     }
 
-    /// Removes a check, a service instance, or a node with all that is on it. What does not exist is
-    /// removed already.
+    /// Removes a check, a service instance, or a node with everything on it. It also succeeds if
+    /// the target does not exist.
     static void deregister(ApiCall call) {
         JsonFields fields = BodySchema.CATALOG_DEREGISTRATION.read(call);
         checkDatacenter(call, fields);

@@ -22,7 +22,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// `/v1/catalog`: the nodes and services of the cluster.
+/// The routes of `/v1/catalog`, for the nodes and services of the cluster.
 public final class CatalogRoutes {
     private CatalogRoutes() {}
 
@@ -40,7 +40,8 @@ public final class CatalogRoutes {
                 ApiRoute.filtered("/v1/catalog/gateway-services/{*}", CatalogRoutes::gatewayServices));
     }
 
-    /// Only configuration entries, which do not exist here, give services to a gateway.
+    /// Always responds with an empty list. Consul assigns services to gateways with configuration
+    /// entries, which do not exist here.
     private static void gatewayServices(ApiCall call) {
         RegistryReader.answer(call, Scope.SERVICES, _ -> new JsonArray());
     }
@@ -56,7 +57,8 @@ public final class CatalogRoutes {
         RegistryReader.answer(call, Scope.NODES, reader -> filter.apply(reader.nearestFirst(reader.nodes(), "Node")));
     }
 
-    /// With a condition for nodes, the tags are those of the instances on these nodes.
+    /// Responds with all services and their tags. With `node-meta` or `filter`, only the matching
+    /// instances and their tags count.
     private static void services(ApiCall call) {
         Filter filter = Filter.of(call);
         boolean isForSomeNodes = call.has("node-meta") || call.has("filter");

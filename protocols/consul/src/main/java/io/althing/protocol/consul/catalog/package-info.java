@@ -1,4 +1,5 @@
-/// Calls about all nodes and services of the cluster.
+/// The routes of `/v1/catalog`, which list and register the nodes and services of the whole
+/// cluster.
 @NullMarked
 package io.althing.protocol.consul.catalog;
 

@@ -22,8 +22,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Calls for events. Each agent lists all events that are for its node, unlike with Consul, where each
-/// event travels to each agent by itself and may be missing at some.
+/// The routes that fire and list user events. Events are replicated, so every agent lists all
+/// events for its node. In Consul, an event is sent to each agent separately, and some agents may
+/// miss it.
 public final class EventRoutes {
     private static final int VERSION = 1;
 
@@ -89,7 +90,7 @@ public final class EventRoutes {
             return event.nodeFilter().isEmpty()
                     || Regex.compile(event.nodeFilter(), steps).isFoundIn(node, steps);
         } catch (ProgramException _) {
-            // One client's expression that is not valid here must not keep the list from all clients.
+            // One event with an invalid or too expensive filter must not break the list for all clients.
             return false;
         }
     }

@@ -1,4 +1,4 @@
-/// Events that clients fire and list.
+/// The routes of `/v1/event`, with which clients fire and list user events.
 @NullMarked
 package io.althing.protocol.consul.event;
 

@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/// Reads a filter expression. `not` binds closer than `and`, and `and` closer than `or`.
+/// Parses a filter expression. `not` has the highest precedence, followed by `and`, and then `or`.
 final class ExpressionParser {
     @Limit(of = "filter", unit = Limit.Unit.CHARACTERS)
     private static final int LENGTH_MAX = 8_192;
 
-    /// Parentheses and `not` within each other.
+    /// The maximum nesting depth of parentheses and `not`.
     @Limit(of = "nesting of a filter")
     private static final int DEPTH_MAX = 100;
 
@@ -34,6 +34,8 @@ final class ExpressionParser {
         tokens = Token.split(text);
     }
 
+    /// Parses the whole text.
+    ///
     /// @throws ApiException if the expression is not valid
     Expression parse() {
         Expression expression = either();
@@ -120,7 +122,8 @@ final class ExpressionParser {
         return (object, steps) -> comparison.test(select(selector, object, steps), value);
     }
 
-    /// Returns a field of an object, and counts the work of comparing it.
+    /// Returns the selected field of an object, and charges the cost of comparing it to the step
+    /// limit.
     private static JsonElement select(Selector selector, JsonElement object, Steps steps) {
         JsonElement value = selector.of(object);
         steps.charge(COMPARISON_STEPS * (value instanceof JsonArray list ? 1L + list.size() : 1)
@@ -136,7 +139,7 @@ final class ExpressionParser {
         return take("a value").text();
     }
 
-    /// A field, and those within it: `.name` or `["name"]`.
+    /// Parses the path of a field, whose nested parts are written as `.name` or `["name"]`.
     private Selector selector(Token first) {
         if (first.kind() != Token.Kind.WORD) {
             throw Token.refused("\"" + first.text() + "\" is no field");

@@ -8,8 +8,8 @@ import io.althing.protocol.consul.http.ApiCall;
 import io.althing.protocol.consul.http.ApiException;
 import java.util.function.Predicate;
 
-/// Selects those objects of a result that a client wants. It compares the fields of the JSON that
-/// the client would receive.
+/// Selects the objects of a result that match the client's `filter` expression. The expression is
+/// evaluated on the JSON that the client would receive.
 public final class Filter {
     private final Expression expression;
 
@@ -17,21 +17,24 @@ public final class Filter {
         this.expression = expression;
     }
 
-    /// The filter of a request, or one that accepts everything.
+    /// Parses the parameter `filter` of a request. Without the parameter, the filter accepts
+    /// everything.
     ///
     /// @throws ApiException if the expression is not valid
     public static Filter of(ApiCall call) {
         return parse(call.parameter("filter"));
     }
 
-    /// @param text blank for the filter that accepts everything
+    /// Parses a filter expression. A blank text gives a filter that accepts everything.
+    ///
     /// @throws ApiException if the expression is not valid
     public static Filter parse(String text) {
         return new Filter(text.isBlank() ? (_, _) -> true : new ExpressionParser(text).parse());
     }
 
-    /// Returns the test for the objects of one result, whose steps are limited together. It throws an
-    /// [ApiException] if the expression does not fit an object, such as for an unknown field.
+    /// Returns a predicate for the objects of one result. All its calls share one step limit. It
+    /// throws an [ApiException] if the expression cannot be applied to an object, for example
+    /// because a field is unknown.
     public Predicate<JsonElement> forOneResult() {
         var steps = new Steps("the filter");
         return object -> expression.test(object, steps);
@@ -48,7 +51,7 @@ public final class Filter {
         return accepted;
     }
 
-    /// Selects by the values of an object, whose names are data.
+    /// Treats a JSON object as a map, and returns the entries whose values match the filter.
     public JsonObject applyToValues(JsonObject objects) {
         var accepted = new JsonObject();
         var filter = forOneResult();

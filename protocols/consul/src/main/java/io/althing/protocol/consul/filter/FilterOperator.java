@@ -9,13 +9,14 @@ import io.althing.platform.program.Steps;
 import io.althing.protocol.consul.http.ApiException;
 import java.math.BigDecimal;
 
-/// The comparisons of filter expressions.
+/// Implements the comparison operators of filter expressions.
 final class FilterOperator {
     private static final int NUMBER_LENGTH_MAX = 40;
 
     private FilterOperator() {}
 
-    /// A missing value equals what is empty in its place: an empty text, 0 and `false`.
+    /// Returns whether a value equals the expected text. A missing value equals the empty string,
+    /// `0` and `false`.
     static boolean equal(JsonElement value, String expected) {
         return switch (value) {
             case JsonPrimitive number
@@ -32,7 +33,7 @@ final class FilterOperator {
 
     private static BigDecimal number(String text) {
         try {
-            // Parsing takes time with the square of the length.
+            // Reject long numbers, because parsing takes quadratic time.
             return new BigDecimal(text.length() > NUMBER_LENGTH_MAX ? "" : text);
         } catch (NumberFormatException _) {
             throw ApiException.badRequest("a number cannot be compared with \"" + text + "\"");
@@ -47,7 +48,8 @@ final class FilterOperator {
         };
     }
 
-    /// Whether a list has an element, an object a name, or a text a part.
+    /// Returns whether `expected` is an element of a list, a key of an object, or a substring of a
+    /// string.
     static boolean contains(JsonElement value, String expected) {
         return switch (value) {
             case JsonArray list -> list.asList().stream().anyMatch(element -> equal(element, expected));

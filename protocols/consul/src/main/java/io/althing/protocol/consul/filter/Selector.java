@@ -7,13 +7,15 @@ import io.althing.protocol.consul.http.ApiException;
 import java.util.List;
 import java.util.Set;
 
-/// The place of a value in an object, such as `Service.Meta.version`.
+/// The path of a field in a JSON object, such as `Service.Meta.version`.
 record Selector(List<String> names) {
-    /// Objects whose names are data: a missing one is no mistake.
+    /// The fields that are maps with arbitrary keys. Selecting a missing key in them is not an
+    /// error.
     private static final Set<String> MAPS = Set.of(
             "Meta", "NodeMeta", "ServiceMeta", "TaggedAddresses", "ServiceTaggedAddresses", "Tags", "Config", "Header");
 
-    /// Fields that are left out of the JSON while they are empty, with all that is in them.
+    /// The fields that the JSON omits when they are empty. Selecting them, or anything inside them,
+    /// is not an error then.
     private static final Set<String> OPTIONAL = Set.of(
             "Kind",
             "ServiceKind",
@@ -32,9 +34,9 @@ record Selector(List<String> names) {
             "Namespace",
             "PeerName");
 
-    /// Returns the value; null for a missing one.
+    /// Returns the selected value, or JSON null if an optional field is missing.
     ///
-    /// @throws ApiException if no object of this kind has the field
+    /// @throws ApiException if a field is missing that is not optional
     JsonElement of(JsonElement object) {
         JsonElement value = object;
         boolean mayMiss = false;

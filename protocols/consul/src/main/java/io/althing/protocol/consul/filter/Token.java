@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A part of a filter expression.
+/// A lexical token of a filter expression.
 record Token(Kind kind, String text) {
     enum Kind {
-        /// A field, a value without quotation marks, or a word such as `and`.
+        /// A field name, an unquoted value, or a keyword such as `and`.
         WORD,
         QUOTED,
         SYMBOL
@@ -20,7 +20,9 @@ record Token(Kind kind, String text) {
             + "|(?<symbol>==|!=|[()\\[\\]])"
             + "|(?<word>-?[\\w./:]++))");
 
-    /// @throws ApiException if a part is not valid
+    /// Splits an expression into tokens.
+    ///
+    /// @throws ApiException if the text contains an invalid token
     static List<Token> split(String text) {
         List<Token> tokens = new ArrayList<>();
         String whole = text.stripTrailing();

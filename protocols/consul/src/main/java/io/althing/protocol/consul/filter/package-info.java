@@ -1,4 +1,5 @@
-/// Consul's filter expressions, as in `?filter=Meta.env == production and v1 in Tags`.
+/// Parses and evaluates Consul's filter expressions, such as `?filter=Meta.env == production and v1
+/// in Tags`.
 @NullMarked
 package io.althing.protocol.consul.filter;
 

@@ -18,10 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// `/v1/health`: what clients ask to find instances that they can call.
+/// The routes of `/v1/health`, with which clients find healthy instances and read health checks.
 public final class HealthRoutes {
-    /// With this parameter an agent asks for the checks that it runs. Its node can have others, which members run:
-    /// a user with an instance on the node needs no permission for the node to add them.
+    /// The query parameter with which an agent lists only the checks that it must run itself. Its
+    /// node can also have checks that members run. A user with an instance on the node can add
+    /// those without a permission for the node.
     public static final String RUN_BY_AGENT = "run-by-agent";
 
     private HealthRoutes() {}
@@ -36,7 +37,8 @@ public final class HealthRoutes {
                 ApiRoute.filtered("/v1/health/ingress/{*}", HealthRoutes::ingress));
     }
 
-    /// Only configuration entries, which do not exist here, give services to a gateway.
+    /// Always responds with an empty list. Consul assigns services to gateways with configuration
+    /// entries, which do not exist here.
     private static void ingress(ApiCall call) {
         RegistryReader.answer(call, Scope.SERVICES, _ -> new JsonArray());
     }
@@ -55,7 +57,7 @@ public final class HealthRoutes {
         });
     }
 
-    /// The checks of a service's instances, without those of their nodes.
+    /// Responds with the checks of a service's instances, without the checks of their nodes.
     private static void checks(ApiCall call) {
         Filter filter = Filter.of(call);
         String service = call.part(0);

@@ -1,4 +1,4 @@
-/// Calls about health checks, and about instances with their health.
+/// The routes of `/v1/health`, which return health checks, and service instances with their health.
 @NullMarked
 package io.althing.protocol.consul.health;
 

@@ -24,14 +24,16 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One request and its response. Any thread.
+/// One HTTP request that is being handled. A handler uses it to read the request, to access the
+/// store, and to respond. Thread-safe.
 public final class ApiCall {
-    /// With this header an agent adds its own token to a request that it passes on.
+    /// The header in which an agent adds its own token to a request that it forwards.
     public static final String AGENT_TOKEN_HEADER = "X-Althing-Agent-Token";
 
     private static final System.Logger LOG = System.getLogger(ApiCall.class.getName());
 
-    /// The copy of another registry is confirmed more often while its source can be reached.
+    /// A copy of another data centre's registry counts as connected to its source for this long
+    /// after its last confirmation. Confirmations come more often while the source is reachable.
     private static final long CONFIRMED_MILLIS_MAX = 30_000;
 
     private final ApiEnvironment environment;
@@ -60,32 +62,36 @@ public final class ApiCall {
         return environment;
     }
 
-    /// On whose behalf the client acts. [#write] passes it to the store; reads must check
-    /// permissions themselves, with [StoreView#authorizer].
+    /// Returns the user on whose behalf the client acts. [#write] passes this user to the store,
+    /// which checks the permissions. Reads must check permissions themselves, with
+    /// [StoreView#authorizer].
     public Caller caller() {
         return caller;
     }
 
-    /// The IP address that the request came from.
+    /// Returns the IP address that the request came from.
     public String clientAddress() {
         return exchange.client().address();
     }
 
-    /// The registry that the request is about: that of this cluster, or a copy of another.
+    /// Returns the registry that the request concerns: this cluster's own, or the local copy of
+    /// another data centre's.
     public RegistryLocation registry() {
         return registry;
     }
 
-    /// The name of the data centre that [#registry] is of.
+    /// Returns the name of the data centre to which [#registry] belongs.
     public String datacenter() {
         return registry.isCopy() ? request.datacenter().toLowerCase(Locale.ROOT) : environment.datacenter();
     }
 
-    /// What the caller may read now.
+    /// Returns a new checker for the caller's current read permissions.
     public ReadPermissions permissions() {
         return new ReadPermissions(environment.member().store().authorizer(), caller);
     }
 
+    /// Checks that the caller may read a name.
+    ///
     /// @param name the key whose permission is needed
     /// @throws ApiException if the caller may not read it
     public void requireRead(Bytes name) {
@@ -99,33 +105,35 @@ public final class ApiCall {
         return environment.member().store().authorizer().checkWrite(user, KeyRange.single(name)) == null;
     }
 
-    /// The token of the request; empty for none.
+    /// Returns the token of the request, or an empty string if it has none.
     public String token() {
         return request.token();
     }
 
-    /// What the `{}` at this position of the route stands for, decoded.
+    /// Returns the decoded value of the route's `{}` placeholder with this index, counted from 0.
     public String part(int position) {
         return request.parts().get(position);
     }
 
-    /// Whether the request has a parameter, with or without a value.
+    /// Returns whether the request has a query parameter, with or without a value.
     public boolean has(String parameter) {
         return request.parameters().containsKey(parameter);
     }
 
-    /// The value of a parameter; empty for none.
+    /// Returns the first value of a query parameter, or an empty string if the parameter is
+    /// missing.
     public String parameter(String name) {
         return parameters(name).isEmpty() ? "" : parameters(name).getFirst();
     }
 
-    /// The node whose agent the client talks to: that of this member, unless the agent of another
-    /// node passes the request on.
+    /// Returns the node of the agent that the client talks to. This is the member's own node,
+    /// unless an agent on another node forwarded the request.
     public String agentNode() {
         return otherAgent().isEmpty() ? environment.agentNode() : otherAgent();
     }
 
-    /// The node whose agent passes the request on; empty if the client talks to this member.
+    /// Returns the node of the agent that forwarded the request, or an empty string if the client
+    /// talks directly to this member.
     public String otherAgent() {
         String node = parameter("agent-node");
         return node.isEmpty()
@@ -133,7 +141,8 @@ public final class ApiCall {
                 : RegistryLocation.LOCAL.view(environment.member().store()).spellingOfNode(node);
     }
 
-    /// Finds the user of the agent that passes the request on, which is anonymous if there is none.
+    /// Authenticates the agent that forwarded the request, and passes its user to `next`. Without
+    /// an agent token, the user is that of a client without a token.
     public void findAgent(Consumer<Caller> next) {
         environment
                 .authenticator()
@@ -145,7 +154,7 @@ public final class ApiCall {
                         this::respond);
     }
 
-    /// All values of a parameter that can be repeated.
+    /// Returns all values of a query parameter that can be repeated.
     public List<String> parameters(String name) {
         return request.parameters().getOrDefault(name, List.of());
     }
@@ -154,9 +163,9 @@ public final class ApiCall {
         return request.body();
     }
 
-    /// The body as JSON of any type; null if it is empty.
+    /// Parses the body as JSON of any type. Returns null if the body is empty.
     ///
-    /// @throws ApiException if it is no JSON
+    /// @throws ApiException if the body is not valid JSON
     public @Nullable JsonElement parsedBody() {
         return JsonFields.parse(request.body());
     }
@@ -169,7 +178,8 @@ public final class ApiCall {
         return request.path();
     }
 
-    /// A response for [#respond] or a [BlockingQuery].
+    /// Creates a JSON response with the status 200, for [#respond] or a [BlockingQuery]. It does
+    /// not send the response.
     public ApiResponse json(JsonElement json) {
         return json(200, json);
     }
@@ -178,7 +188,7 @@ public final class ApiCall {
         return ApiResponse.json(status, json, has("pretty"));
     }
 
-    /// Sends the response. Only the first one counts.
+    /// Sends the response. If a response was already sent, this one is ignored.
     public void respond(ApiResponse response) {
         ByteBuf body;
         try {
@@ -218,7 +228,7 @@ public final class ApiCall {
         respond(json(json));
     }
 
-    /// Responds without a body, as Consul does to successful changes of an agent.
+    /// Responds with an empty body, as a Consul agent does after a successful change.
     public void respondOk() {
         respond(new ApiResponse(200, "text/plain; charset=utf-8", Bytes.EMPTY, Map.of()));
     }
@@ -227,33 +237,36 @@ public final class ApiCall {
         respond(ApiResponse.text(error.status(), error.text()));
     }
 
-    /// Responds with the result of a read, which waits for a change if the client asks for it.
+    /// Runs a read and responds with its result. If the client asked for a blocking query, this
+    /// first waits for a change.
     public void answer(BlockingQuery query) {
         environment.queries().answer(this, query);
     }
 
-    /// Writes on behalf of the caller. If that fails, the client gets the error.
+    /// Writes a command on behalf of the caller. If the write fails, the client gets the error.
     ///
-    /// @param done takes the result and responds; may throw an [ApiException]. It must expect
-    ///     refusals of state machine modules
+    /// @param done receives the result and responds; it may throw an [ApiException]. The result can
+    ///     be a refusal by a state machine module
     public void write(Command command, Consumer<CommandResult> done) {
         submit(command.onBehalfOf(caller), done);
     }
 
-    /// As [#write], for a command that has its user already.
+    /// Writes a command like [#write], but the command already names its user.
     public void submit(Command command, Consumer<CommandResult> done) {
         environment.member().write(command, outcome -> run(() -> done.accept(ApiErrors.resultOf(outcome))));
     }
 
-    /// Reads linearizably, once. If that fails, the client gets the error.
+    /// Performs one linearizable read. If the read fails, the client gets the error.
     ///
-    /// @param read takes the store and responds, on a thread that may read from the disk; may throw
-    ///     an [ApiException]. Called again if a compaction has removed what it was reading
+    /// @param read receives the store and responds; it may throw an [ApiException]. It runs on a
+    ///     thread that may read from the disk. It is called again if a compaction removed the data
+    ///     that it was reading
     public void read(Consumer<StoreView> read) {
         read(Consistency.LINEARIZABLE, () -> read.accept(environment.member().store()));
     }
 
-    /// Runs a part of the handling that takes longer than a callback of the member may.
+    /// Runs a step of the handler on a reader thread. Use this for work that takes too long for a
+    /// callback of the member.
     public void onReader(Runnable part) {
         read(Consistency.SERIALIZABLE, part);
     }
@@ -269,14 +282,15 @@ public final class ApiCall {
                 .whenComplete((_, failure) -> fail(failure)));
     }
 
-    /// Responds with the error of a read, if there is one.
+    /// Responds with the error if a read has failed. Does nothing if `failure` is null.
     void fail(@Nullable Throwable failure) {
         if (failure != null) {
             respond(ApiErrors.of(RequestErrors.of(failure)));
         }
     }
 
-    /// Runs a part of the handling on another thread: an exception becomes the response.
+    /// Runs a step of the handler on the current thread, and turns any exception into an error
+    /// response. Use this in callbacks.
     public void run(Runnable part) {
         try {
             attempt(part);
@@ -298,7 +312,8 @@ public final class ApiCall {
         }
     }
 
-    /// Runs a task if the client disconnects before the response, or has done so.
+    /// Runs a task if the client disconnects before the response. If the client has already
+    /// disconnected, the task runs at once.
     void onDisconnect(Runnable task) {
         disconnection.then(task);
     }

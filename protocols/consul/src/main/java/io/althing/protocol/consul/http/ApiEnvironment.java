@@ -6,9 +6,10 @@ import io.althing.platform.ProtocolContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// What all calls share.
+/// The objects that all requests to Consul's API share.
 ///
-/// @param ready registers the node of this member; completes when that is done
+/// @param ready starts registering this member's node, and returns a future that completes when the
+///     node is registered
 public record ApiEnvironment(
         ProtocolContext context,
         ConsulAuthenticator authenticator,
@@ -21,12 +22,13 @@ public record ApiEnvironment(
         return context.member();
     }
 
-    /// The name of this cluster's data centre.
+    /// Returns the name of this cluster's data centre.
     public String datacenter() {
         return Datacenters.of(context).local();
     }
 
-    /// The node of this member: clients that use the member as their agent register there.
+    /// Returns the name of this member's node. Clients that use the member as their agent register
+    /// their services on it.
     public String agentNode() {
         return member().status().name();
     }

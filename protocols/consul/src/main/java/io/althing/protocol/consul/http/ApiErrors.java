@@ -7,11 +7,13 @@ import io.althing.store.command.CommandResult;
 import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.ModuleRejection;
 
-/// Translates failures of the member into Consul's status codes. Its clients repeat requests after
-/// 500 only.
+/// Translates failures of the member into Consul's HTTP statuses. Consul's clients retry a request
+/// only after the status 500.
 final class ApiErrors {
     private ApiErrors() {}
 
+    /// Returns the value of an outcome.
+    ///
     /// @throws ApiException if the member could not answer
     static <T> T valueOf(Outcome<T> outcome) {
         return switch (outcome) {
@@ -20,7 +22,9 @@ final class ApiErrors {
         };
     }
 
-    /// @throws ApiException if the command was not executed
+    /// Returns the result of a command.
+    ///
+    /// @throws ApiException if the command failed, or its outcome is unknown
     static CommandResult resultOf(Outcome<CommandResult> outcome) {
         return switch (valueOf(outcome)) {
             case CommandResult.Failed(var _, var failure) -> throw of(failure);

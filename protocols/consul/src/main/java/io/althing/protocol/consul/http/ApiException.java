@@ -1,7 +1,7 @@
 package io.althing.protocol.consul.http;
 
-/// A request that cannot be answered. Its client receives the status and the text, as Consul's
-/// clients expect it: plain, not JSON.
+/// Signals that a request has failed. The client receives the HTTP status and the message, which is
+/// plain text as Consul's clients expect.
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -32,7 +32,8 @@ public final class ApiException extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
-    /// The request had no effect, and can succeed later.
+    /// Returns the error for an overloaded member. The request had no effect, and can succeed
+    /// later.
     public static ApiException overloaded() {
         return new ApiException(429, "too many requests are waiting: try again later");
     }

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Counts requests and errors. Any thread.
+/// Counts the requests to Consul's API and their error responses. Thread-safe.
 public final class ApiMetrics {
     private static final int ERROR_MIN = 400;
     private static final int FAILURE_MIN = 500;
@@ -13,7 +13,9 @@ public final class ApiMetrics {
     private final Map<String, LongAdder> requests = new ConcurrentSkipListMap<>();
     private final Map<Integer, LongAdder> errors = new ConcurrentSkipListMap<>();
 
-    /// @param group the part of the path after the version, one of those that are served
+    /// Counts one request.
+    ///
+    /// @param group the segment of the matched route after `/v1`, such as `kv`
     void countRequest(String group) {
         requests.computeIfAbsent(group, _ -> new LongAdder()).increment();
     }

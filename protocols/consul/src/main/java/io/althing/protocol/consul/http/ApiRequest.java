@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// A request without what depends on the connection.
+/// A parsed HTTP request to Consul's API.
 ///
-/// @param parts what the placeholders of the route stand for
-/// @param token empty for none
-/// @param agentToken the own token of an agent that passes the request on; empty for none
+/// @param parts the values of the route's `{}` placeholders
+/// @param token the client's token, or an empty string if it sent none
+/// @param agentToken the token of the agent that forwarded the request, or an empty string if there
+///     is none
 record ApiRequest(
         String path,
         List<String> parts,
@@ -24,7 +25,8 @@ record ApiRequest(
         Bytes body) {
     private static final String BEARER = "Bearer ";
 
-    /// The data centre of the parameter `datacenter` or `dc`; empty for none.
+    /// Returns the value of the parameter `datacenter` or `dc`, or an empty string if both are
+    /// missing.
     String datacenter() {
         String name = parameters.getOrDefault("datacenter", List.of("")).getFirst();
         return name.isEmpty() ? parameters.getOrDefault("dc", List.of("")).getFirst() : name;

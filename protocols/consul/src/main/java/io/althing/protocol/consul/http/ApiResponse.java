@@ -10,14 +10,17 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// An encoded response. Immutable, so that many clients can receive the same one.
+/// An HTTP response whose body is already encoded. It is immutable, so many clients can receive the
+/// same instance.
 ///
-/// @param headers besides the content type
+/// @param headers all headers except the content type
 public record ApiResponse(int status, String contentType, Bytes body, Map<String, String> headers) {
-    /// The revision of the last change of a result; clients send it back to wait for the next one.
+    /// The header with the revision at which the result last changed. Clients send its value back
+    /// to wait for the next change.
     static final String INDEX = "X-Consul-Index";
 
-    /// Clients that compare results by a hash send it back to wait for another one.
+    /// The header with a hash of the result. Clients send its value back to wait for a different
+    /// result.
     public static final String CONTENT_HASH = "X-Consul-ContentHash";
 
     private static final Gson COMPACT =
@@ -37,7 +40,7 @@ public record ApiResponse(int status, String contentType, Bytes body, Map<String
         return new ApiResponse(status, "text/plain; charset=utf-8", Bytes.utf8(text), Map.of());
     }
 
-    /// The same response with one more header.
+    /// Returns a copy of this response with one more header.
     public ApiResponse with(String header, String value) {
         var more = new TreeMap<>(headers);
         more.put(header, value);

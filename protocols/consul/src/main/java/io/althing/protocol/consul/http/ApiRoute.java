@@ -4,34 +4,35 @@ import io.althing.platform.endpoint.RoutePattern;
 import io.althing.platform.permission.RouteAccess;
 import java.util.function.Consumer;
 
-/// A call of the API.
+/// One HTTP route of Consul's API.
 ///
-/// @param isRenewal see [io.althing.platform.usage.ClientMeter#markRenewal]
-/// @param handler runs on the event loop of all clients and must not block. It responds, now or
-///     later, or throws an [ApiException]
+/// @param isRenewal whether requests count as renewals for the rate limits; see
+///     [io.althing.platform.usage.ClientMeter#markRenewal]
+/// @param handler handles a request. It runs on the event loop that all clients share, and must not
+///     block. It must respond, now or later, or throw an [ApiException]
 public record ApiRoute(String method, String pattern, RouteAccess access, boolean isRenewal, Consumer<ApiCall> handler)
         implements RoutePattern {
     public ApiRoute(String method, String pattern, RouteAccess access, Consumer<ApiCall> handler) {
         this(method, pattern, access, false, handler);
     }
 
-    /// A write that keeps a session or a check alive, or ends a session.
+    /// Returns a `PUT` route that keeps a session or a check alive, or ends a session.
     public static ApiRoute renewal(String path, Consumer<ApiCall> handler) {
         return new ApiRoute("PUT", path, RouteAccess.USER, true, handler);
     }
 
-    /// A read that needs a user.
+    /// Returns a `GET` route that requires a user.
     public static ApiRoute get(String path, Consumer<ApiCall> handler) {
         return new ApiRoute("GET", path, RouteAccess.USER, handler);
     }
 
-    /// A read that leaves out what its caller may not read. As in Consul, a client without a token gets no
-    /// error.
+    /// Returns a `GET` route whose handler leaves out what the caller may not read. As in Consul, a
+    /// client without a token is admitted.
     public static ApiRoute filtered(String path, Consumer<ApiCall> handler) {
         return new ApiRoute("GET", path, RouteAccess.FILTERED, handler);
     }
 
-    /// A read that shows nothing of users.
+    /// Returns a `GET` route that any client may call. Its response must not contain data of users.
     public static ApiRoute ofPublic(String path, Consumer<ApiCall> handler) {
         return new ApiRoute("GET", path, RouteAccess.PUBLIC, handler);
     }
@@ -40,9 +41,9 @@ public record ApiRoute(String method, String pattern, RouteAccess access, boolea
         return new ApiRoute("PUT", path, RouteAccess.USER, handler);
     }
 
-    /// A call of Consul's API that is not served. Its clients get the status 501.
+    /// Returns a route for an unsupported part of Consul's API, which responds with the status 501.
     ///
-    /// @param reason why, and what to do instead
+    /// @param reason the message, which says why it is unsupported and what to do instead
     public static ApiRoute refused(String method, String path, String reason) {
         return new ApiRoute(method, path, RouteAccess.PUBLIC, _ -> {
             throw new ApiException(501, reason);

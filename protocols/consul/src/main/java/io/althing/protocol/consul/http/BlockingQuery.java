@@ -6,21 +6,23 @@ import io.althing.store.module.KeyspaceView;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/// A read whose client can wait until the result changes: see [ApiCall#answer].
+/// Describes a read for which the client can wait until the result changes. [ApiCall#answer]
+/// executes it.
 ///
-/// @param range the keys whose changes can change the result. The range may depend on the state, if a
-///     key in it changes whenever the range does
-/// @param index the revision of the last change of the result, 0 for none. Called more often than
-///     `read`, so it should cost little. While it stays the same, so does the result
-/// @param read the result: [ApiCall#json], or another response. May throw an [ApiException], which
-///     its client receives with the index; a client that waits for a missing key gets it at its
-///     timeout
+/// @param range returns the keys to watch, which are those whose changes can affect the result. The
+///     range may depend on the state, provided that a key in it changes whenever the range changes
+/// @param index returns the revision at which the result last changed, or 0 if there is none. The
+///     result must not change while the index stays the same. It is called more often than `read`,
+///     so it should be cheap
+/// @param read builds the response, usually with [ApiCall#json]. It may throw an [ApiException]. An
+///     error with the status 404 is sent with the index, so that a client can wait for a missing
+///     key
 public record BlockingQuery(
         TypedStateMachine<?> stateMachine,
         Function<KeyspaceView, KeyRange> range,
         ToLongFunction<KeyspaceView> index,
         Function<KeyspaceView, ApiResponse> read) {
-    /// With a range that is always the same.
+    /// Creates a query with a fixed range of keys.
     public BlockingQuery(
             TypedStateMachine<?> stateMachine,
             KeyRange range,

@@ -10,9 +10,11 @@ import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
 
-/// Finds the route of each request, and checks what is the same for all routes.
+/// Dispatches each HTTP request to its route. Before that, it checks the common parameters,
+/// authenticates the client, and forwards requests for other data centres.
 public final class ConsulApi {
-    /// A release also sets the value, so a large one would be a way around the user's rate of bytes.
+    /// The largest value with which the release of a lock still counts as a renewal. A release also
+    /// sets the key's value, so a large one could bypass the user's limit on bytes per second.
     @Limit(
             of = "value in the release of a lock that counts as a renewal",
             unit = Limit.Unit.BYTES,
@@ -73,15 +75,16 @@ public final class ConsulApi {
         if (ready.isDone()) {
             respond(exchange, request, match.route(), registry, disconnection);
         } else {
-            // A new cluster accepts requests to its state machines after two or three seconds.
+            // Wait for this member's node to be registered. In a new cluster that takes two or three seconds.
             Background.logFailure(ready.thenRunAsync(
                     () -> respond(exchange, request, match.route(), registry, disconnection),
                     environment.context().watchExecutor()));
         }
     }
 
-    /// The other cluster checks a token. It cannot tell a client without one from this member, which its firewall
-    /// lets through, so this cluster must admit such a client.
+    /// Forwards a request to another data centre, which checks its token. A request without a token
+    /// must first be admitted here. Otherwise it would get the access that the other cluster's
+    /// firewall grants to this member.
     private void forward(HttpExchange exchange, ApiRequest request, ApiRoute route, Disconnection disconnection) {
         var forwarder = environment.otherDatacenters().forwarder(request.datacenter());
         if (request.token().isEmpty() && route.access() != RouteAccess.PUBLIC) {

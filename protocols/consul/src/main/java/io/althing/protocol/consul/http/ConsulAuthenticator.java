@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// Finds the user of a request by its token: the secret of an ACL token, the token of a login, or
-/// `user:password`.
+/// Determines the user of a request from its token. The token can be the secret of an ACL token,
+/// the token from a login, or `user:password`.
 public final class ConsulAuthenticator {
     private final Member member;
     private final ClientAuthentication authentication;
@@ -31,9 +31,12 @@ public final class ConsulAuthenticator {
         this.callers = new TokenCallers(member, authentication);
     }
 
-    /// @param token empty for none
-    /// @param then called once, now or later
-    /// @param refused called instead if the token is not valid, or the route does not admit its user
+    /// Authenticates a request, and calls one of the two callbacks once, now or later.
+    ///
+    /// @param token the request's token, or an empty string if it has none
+    /// @param then receives the user
+    /// @param refused receives the error if the token is not valid, or the route does not admit its
+    ///     user
     void find(
             RouteAccess access,
             String token,
@@ -63,7 +66,7 @@ public final class ConsulAuthenticator {
             if (RequestErrors.kindOf(error) != ErrorKind.UNAUTHENTICATED) {
                 return CompletableFuture.failedFuture(error);
             }
-            // Another member may have acknowledged the token a moment ago.
+            // Catch up with the leader and look again: the token may just have been created through another member.
             var read = new CompletableFuture<Outcome<?>>();
             member.awaitLinearizable(read::complete);
             return read.thenApply(outcome -> authentication.require(
@@ -76,7 +79,8 @@ public final class ConsulAuthenticator {
         });
     }
 
-    /// An operator can also revoke a token by deleting its user.
+    /// Returns the user of the ACL token with this secret. The user must still exist, so that an
+    /// operator can revoke a token by deleting its user.
     private Optional<Caller> holderOf(String secret) {
         var store = member.store();
         return new AclView(store.keys(ConsulModule.NUMBER))

@@ -10,10 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/// Receives the body of a response of another cluster, and counts its memory from the first part
-/// on. Beyond the limit it stops to receive.
+/// Receives the body of a response from another cluster, and reserves memory for each part as it
+/// arrives. It cancels the transfer when no more memory can be reserved.
 final class CountedBody implements BodySubscriber<byte[]>, AutoCloseable {
-    /// All parts together, and the array that they are copied into.
+    /// The body is in memory twice: as the received parts, and as the array into which they are
+    /// copied.
     private static final int COPIES = 2;
 
     private final BodySubscriber<byte[]> body = BodySubscribers.ofByteArray();
@@ -25,7 +26,7 @@ final class CountedBody implements BodySubscriber<byte[]>, AutoCloseable {
         this.reservation = reservation;
     }
 
-    /// Why the body was not received completely; null for another reason.
+    /// Returns the refusal if the transfer was cancelled for lack of memory, and otherwise null.
     MemoryBudget.@Nullable Refused refusal() {
         return refusal;
     }
@@ -71,7 +72,8 @@ final class CountedBody implements BodySubscriber<byte[]>, AutoCloseable {
         }
     }
 
-    /// Releases the memory. To be called before the body is sent, which counts it again.
+    /// Releases the reserved memory. Call this before sending the body, because sending reserves
+    /// the memory again.
     @Override
     public void close() {
         reservation.close();

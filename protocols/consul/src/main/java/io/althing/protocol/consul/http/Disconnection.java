@@ -2,12 +2,14 @@ package io.althing.protocol.consul.http;
 
 import org.jspecify.annotations.Nullable;
 
-/// Whether the client of a request has disconnected before the response. Any thread.
+/// Tracks whether the client of a request has disconnected before the response, and runs a task if
+/// so. Thread-safe.
 final class Disconnection {
     private @Nullable Runnable task;
     private boolean hasHappened;
 
-    /// Runs a task when the client disconnects, or now if it has.
+    /// Runs a task when the client disconnects, or at once if it has already disconnected. It
+    /// replaces an earlier task.
     void then(Runnable next) {
         synchronized (this) {
             if (!hasHappened) {

@@ -26,14 +26,19 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The fields of a JSON object in a request. As in Consul, `TaggedAddresses`, `taggedaddresses` and
-/// `tagged_addresses` are the same, a missing field and `null` too, and unknown fields are not read.
-/// A field with a value of another type is refused. As in Go, `null` in a list or a map of strings is
-/// the empty string.
+/// Gives typed access to the fields of a JSON object in a request. It follows the rules of Consul
+/// and Go:
+///
+/// - Case and underscores in names are ignored, so `TaggedAddresses` equals `tagged_addresses`.
+/// - A field with the value `null` counts as missing.
+/// - `null` in a list or map of strings is the empty string.
+///
+/// A value of the wrong type causes an [ApiException]. Unknown fields are ignored here.
 public final class JsonFields {
     private final Map<String, JsonElement> byName;
 
-    /// Where the object is in the body, for errors: empty, or such as `Check.`.
+    /// The path of this object in the body, such as `Check.`, for error messages. It is empty for
+    /// the body itself.
     private final String place;
 
     private JsonFields(Map<String, JsonElement> byName, String place) {
@@ -41,7 +46,11 @@ public final class JsonFields {
         this.place = place;
     }
 
-    /// @param place for errors: empty for the whole body
+    /// Wraps a JSON object.
+    ///
+    /// @param place the path of the object for error messages, or an empty string for the whole
+    ///     body
+    /// @throws ApiException if the value is not an object
     public static JsonFields of(@Nullable JsonElement json, String place) {
         if (json == null || !json.isJsonObject()) {
             throw refused(place.isEmpty() ? "the body" : place, "a JSON object");
@@ -89,7 +98,8 @@ public final class JsonFields {
         return text.replaceFirst("^[\\w.]+Exception: ", "");
     }
 
-    /// The form in which the spellings of the name of a field are equal.
+    /// Returns a field name in lower case and without underscores, so that all its spellings are
+    /// equal.
     public static String normalized(String name) {
         return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
@@ -98,7 +108,8 @@ public final class JsonFields {
         return ApiException.badRequest("Request decode failed: " + field + " must be " + type);
     }
 
-    /// Returns the value if it has the type; null if the field is missing.
+    /// Returns the value of a field, or null if the field is missing. Throws if the value has the
+    /// wrong type.
     private @Nullable JsonElement find(String name, Predicate<JsonElement> hasType, String type) {
         JsonElement value = byName.get(normalized(name));
         if (value != null && !hasType.test(value)) {
@@ -111,12 +122,12 @@ public final class JsonFields {
         return byName.containsKey(normalized(name));
     }
 
-    /// The value of any type; null if the field is missing.
+    /// Returns the value of a field of any type, or null if the field is missing.
     public @Nullable JsonElement value(String name) {
         return byName.get(normalized(name));
     }
 
-    /// Empty if the field is missing.
+    /// Returns the value of a string field, or an empty string if the field is missing.
     public String text(String name) {
         JsonElement value = find(name, JsonFields::isText, "a string");
         return value == null ? "" : value.getAsString();
@@ -148,7 +159,8 @@ public final class JsonFields {
         return value instanceof JsonPrimitive primitive && primitive.isNumber();
     }
 
-    /// A text such as `10s`, or a number of nanoseconds; zero if the field is missing or empty.
+    /// Returns a duration, which is given as a string such as `10s` or as a number of nanoseconds.
+    /// Returns zero if the field is missing or empty.
     public Duration duration(String name) {
         JsonElement value = find(name, any -> isText(any) || isNumber(any), "a duration such as \"10s\"");
         if (value == null || value.getAsString().isEmpty()) {
@@ -164,19 +176,19 @@ public final class JsonFields {
         }
     }
 
-    /// An object in a field; null if it is missing.
+    /// Returns the object in a field, or null if the field is missing.
     public @Nullable JsonFields object(String name) {
         JsonElement value = byName.get(normalized(name));
         return value == null ? null : of(value, place + name);
     }
 
-    /// The elements of a list; none if the field is missing.
+    /// Returns the elements of a list field, or an empty list if the field is missing.
     public List<JsonElement> list(String name) {
         JsonElement value = find(name, JsonElement::isJsonArray, "a list");
         return value == null ? List.of() : ((JsonArray) value).asList();
     }
 
-    /// The objects of a list.
+    /// Returns the objects in a list field, or an empty list if the field is missing.
     public List<JsonFields> objects(String name) {
         List<JsonFields> objects = new ArrayList<>();
         for (JsonElement element : list(name)) {
@@ -190,7 +202,9 @@ public final class JsonFields {
         return value == null ? List.of() : texts(value, place + name);
     }
 
-    /// @param place of the value, for the error
+    /// Converts a JSON list of strings.
+    ///
+    /// @param place the path of the value, for the error message
     /// @throws ApiException if the value is not a list of strings
     public static List<String> texts(JsonElement value, String place) {
         List<String> texts = new ArrayList<>();
@@ -203,13 +217,14 @@ public final class JsonFields {
         return texts;
     }
 
-    /// An object whose names are data, such as labels; empty if the field is missing.
+    /// Returns the entries of a field that is a map, such as labels. Returns an empty map if the
+    /// field is missing.
     public SortedMap<String, JsonElement> entries(String name) {
         JsonElement value = find(name, JsonElement::isJsonObject, "an object");
         return value == null ? Collections.emptySortedMap() : new TreeMap<>(((JsonObject) value).asMap());
     }
 
-    /// As [#entries], with strings only.
+    /// Returns the entries of a map like [#entries], and requires all values to be strings.
     public SortedMap<String, String> textEntries(String name) {
         var texts = new TreeMap<String, String>();
         entries(name).forEach((key, value) -> {

@@ -10,16 +10,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Where requests with the parameter `dc` are answered. Services and their health are copied here; all
-/// other requests are passed on to the other cluster.
+/// Decides how to answer requests that name another data centre with the parameter `dc`. Reads of
+/// services and their health use a local copy of the other registry. All other requests are
+/// forwarded to the other cluster.
 public final class OtherDatacenters implements AutoCloseable {
-    /// Nodes, services and checks.
+    /// The parts of the API that can be answered from a copy of another registry.
     private static final List<String> COPIED = List.of("catalog", "health", "coordinate");
 
     private final ProtocolContext context;
     private final Map<String, RequestForwarder> forwarders = new TreeMap<>();
 
-    /// @throws IOException if the certificate authorities of one cannot be read
+    /// @throws IOException if the certificate authorities of another data centre cannot be read
     public OtherDatacenters(ProtocolContext context, ResponseMemory memory) throws IOException {
         this.context = context;
         for (Map.Entry<String, Datacenters.Other> other :
@@ -31,15 +32,16 @@ public final class OtherDatacenters implements AutoCloseable {
         }
     }
 
-    /// Returns the registry from which a request is answered; null if it has to be passed on.
+    /// Returns the registry from which to answer a request, or null if the request must be
+    /// forwarded.
     ///
-    /// @param group the part of the path after the version
-    /// @throws ApiException if there is no such data centre
+    /// @param group the segment of the path after `/v1`, such as `health`
+    /// @throws ApiException if the request needs the copy of a data centre that is unknown
     @Nullable
     RegistryLocation locate(String method, String group, ApiRequest request) {
         String name = request.datacenter();
         String local = Datacenters.of(context).local();
-        // An agent is in one data centre, and ignores the parameter.
+        // An agent belongs to one data centre, so its routes ignore the parameter.
         if (name.isEmpty() || name.equalsIgnoreCase(local) || group.equals("agent")) {
             return RegistryLocation.LOCAL;
         }
@@ -62,6 +64,8 @@ public final class OtherDatacenters implements AutoCloseable {
         return new ApiException(500, "No path to datacenter");
     }
 
+    /// Returns the forwarder for a data centre.
+    ///
     /// @throws ApiException if the address of the other cluster's API is not known
     RequestForwarder forwarder(String name) {
         String other = name.toLowerCase(Locale.ROOT);

@@ -7,14 +7,15 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The rules for query parameters that members and agents share. Each parameter that has a meaning in
-/// Consul is read by its route or listed here. Others are ignored, as Consul ignores them: clients
-/// send the same options with all their calls.
+/// Checks the query parameters of a request, for both members and agents. Every parameter that has
+/// a meaning in Consul is either read by its route or rejected here. Other parameters are ignored,
+/// as in Consul, because clients send the same options with all their requests.
 public final class ParameterRules {
-    /// A parameter that is refused.
+    /// A parameter of Consul that is not supported.
     ///
-    /// @param path the beginning of the paths where it has a meaning
-    /// @param neutral the values that mean the same as its absence
+    /// @param path the prefix of the paths on which the parameter is rejected
+    /// @param neutral the values that are accepted, because they mean the same as omitting the
+    ///     parameter
     private record Unserved(String path, String name, Set<String> neutral, String reason) {}
 
     private static final String ENTERPRISE = "there are no namespaces and partitions, as in Consul's community edition";
@@ -40,8 +41,10 @@ public final class ParameterRules {
 
     private ParameterRules() {}
 
-    /// @param values gives all values of a parameter; none if the request does not have it
-    /// @throws ApiException if the request asks for something that is not served
+    /// Rejects a request that uses an unsupported parameter.
+    ///
+    /// @param values returns all values of a parameter, or an empty list if the request lacks it
+    /// @throws ApiException if the request asks for something that is not supported
     public static void check(String path, Function<String, List<String>> values) {
         for (Unserved parameter : UNSERVED) {
             if (path.startsWith(parameter.path()) && !parameter.neutral().containsAll(values.apply(parameter.name()))) {
@@ -51,9 +54,10 @@ public final class ParameterRules {
         }
     }
 
-    /// The parameters that the headers of a request stand for.
+    /// Returns the query parameters that are equivalent to the request's headers, such as `ns` for
+    /// `X-Consul-Namespace`.
     ///
-    /// @param headers gives the value of a header; null if the request does not have it
+    /// @param headers returns the value of a header, or null if the request lacks it
     public static Map<String, String> ofHeaders(String path, Function<String, @Nullable String> headers) {
         var parameters = new TreeMap<String, String>();
         Map.of("X-Consul-Namespace", "ns", "X-Consul-Partition", "partition").forEach((header, name) -> {

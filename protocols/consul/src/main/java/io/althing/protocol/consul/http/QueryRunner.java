@@ -19,10 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Answers reads, at once or after a change. Reads are linearizable unless their client accepts an
-/// older state.
+/// Executes [BlockingQuery]s: it responds at once, or waits for a change if the client already has
+/// the current result. Reads are linearizable unless the client accepts a stale state.
 public final class QueryRunner {
-    /// What distinguishes requests of clients that get the same result.
+    /// The parameters that do not affect the result. Requests that differ only in these parameters
+    /// can share a response.
     private static final Set<String> OF_CLIENT =
             Set.of("index", "wait", "hash", "token", "stale", "max_stale", "consistent", "cached");
 
@@ -39,7 +40,7 @@ public final class QueryRunner {
         new Reading(call, query).begin();
     }
 
-    /// One read of one client.
+    /// The execution of one query for one client.
     private final class Reading implements StreamObserver<ApiResponse> {
         private final ApiCall call;
         private final BlockingQuery query;
@@ -60,7 +61,7 @@ public final class QueryRunner {
         }
 
         void begin() {
-            // A copy of another registry needs no leader here.
+            // A copy of another data centre's registry is read without asking the leader.
             boolean isStale = options.isStale() || call.registry().isCopy();
             var consistency = isStale ? Consistency.SERIALIZABLE : Consistency.LINEARIZABLE;
             Background.logFailure(
@@ -69,7 +70,10 @@ public final class QueryRunner {
                             .whenComplete((_, failure) -> call.fail(failure)));
         }
 
-        /// Returns nothing if the client has the current result, unless its wait is over.
+        /// Returns the response, or nothing if the client already has the current result and should
+        /// keep waiting.
+        ///
+        /// @param isOver whether the wait has ended, so that a response is returned in any case
         private Optional<ApiResponse> result(KeyspaceView keys, boolean isOver) {
             Shared shared = sharedResponses.acquire(sharedAs);
             try {
@@ -81,7 +85,9 @@ public final class QueryRunner {
             }
         }
 
-        /// An index from the future is that of an earlier cluster, before a backup was restored.
+        /// Returns whether the result differs from the one that the client has. An index above the
+        /// store's revision also counts as outdated, because it comes from before a backup was
+        /// restored.
         private boolean isNews(Shared shared, KeyspaceView keys) {
             if (!options.hash().isEmpty()) {
                 return !options.hash().equals(response(shared, keys).headers().get(ApiResponse.CONTENT_HASH));
@@ -115,7 +121,8 @@ public final class QueryRunner {
             });
         }
 
-        /// After a change of its permissions the client gets what it may read now, unless its user is deleted.
+        /// Handles an error that ends the wait. If the user's permissions have changed, the client
+        /// gets the result that it may read now. If the user was deleted, the client gets an error.
         private void ended(WaitingCall<ApiResponse> waiting, RequestException error) {
             if (error.kind() == ErrorKind.PERMISSION_DENIED) {
                 finish(waiting, call.caller().user() == null ? ReadPermissions.FILTERED : ReadPermission.ANY_USER);

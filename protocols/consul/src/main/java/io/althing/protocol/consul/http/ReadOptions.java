@@ -5,23 +5,28 @@ import io.althing.store.data.Limit;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// How a client wants a read.
+/// The query parameters that control the consistency of a read, and whether it blocks.
 ///
-/// @param index the client has the result of this index and waits for a later one; 0 for none
-/// @param hash the same, for results that are compared by a hash; empty for none
-/// @param timeout how long it waits
-/// @param isStale whether the member's own state is enough, without the leader
-/// @param isCached whether a result of an agent's cache is enough; it gets a current one
+/// @param index the index of the result that the client has, so that it waits for a later result; 0
+///     if it does not wait
+/// @param hash the hash of the result that the client has, for reads that wait by hash; empty if
+///     there is none
+/// @param timeout how long the client waits for a change
+/// @param isStale whether the member may answer from its own state, without asking the leader
+/// @param isCached whether the client accepts a cached result. A member returns a current result
+///     anyway
 public record ReadOptions(long index, String hash, Duration timeout, boolean isStale, boolean isCached) {
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(5);
 
     @Limit(of = "wait of a blocking query", beyond = "the query returns earlier")
     private static final Duration WAIT_MAX = Duration.ofMinutes(10);
 
-    /// A part of the time is added to the waits of each client, so that those that began together do
+    /// A random jitter of up to 1/16 is added to each wait, so that waits that began together do
     /// not end together.
     private static final int JITTER_PART = 16;
 
+    /// Parses the options of a request.
+    ///
     /// @throws ApiException if a parameter is not valid
     static ReadOptions of(ApiCall call) {
         if (call.has("stale") && call.has("consistent")) {
@@ -42,7 +47,9 @@ public record ReadOptions(long index, String hash, Duration timeout, boolean isS
                 call.has("cached"));
     }
 
-    /// A member does not know how old its state is, so it keeps a limit on the age with a current result.
+    /// Returns whether the read may use this member's own state. With `max_stale` it may not: a
+    /// member cannot tell how old its state is, so only a current result is sure to meet that
+    /// limit.
     static boolean isStale(ApiCall call) {
         return call.has("stale") && call.parameter("max_stale").isEmpty();
     }
@@ -55,10 +62,11 @@ public record ReadOptions(long index, String hash, Duration timeout, boolean isS
         }
     }
 
-    /// How long a query with this parameter `wait` waits.
+    /// Parses the parameter `wait`. The default is 5 minutes, and longer waits are cut to 10
+    /// minutes.
     ///
-    /// @param text empty for the default
-    /// @throws ApiException if it is no duration
+    /// @param text the parameter's value, or an empty string for the default
+    /// @throws ApiException if the text is not a duration
     public static Duration timeout(String text) {
         Duration timeout = WAIT_DEFAULT;
         if (!text.isEmpty()) {

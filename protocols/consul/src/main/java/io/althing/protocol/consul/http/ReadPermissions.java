@@ -6,9 +6,11 @@ import io.althing.store.command.Authorizer;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 
-/// What one caller may see of a result. Used by one thread.
+/// Checks which parts of a result one caller may read, and remembers whether anything was denied.
+/// Not thread-safe.
 public final class ReadPermissions {
-    /// For a read that any client may ask for, because it leaves out or refuses what [#allows] does not.
+    /// A permission that admits every client. It is for reads that check each part of their result
+    /// with [#allows].
     static final ReadPermission FILTERED = (_, _) -> null;
 
     private final Authorizer authorizer;
@@ -20,6 +22,8 @@ public final class ReadPermissions {
         this.caller = caller;
     }
 
+    /// Returns whether the caller may read a name, and records a denial for [#mark].
+    ///
     /// @param name the key whose permission is needed
     public boolean allows(Bytes name) {
         boolean isAllowed = authorizer.checkRead(caller, KeyRange.single(name)) == null;
@@ -27,12 +31,13 @@ public final class ReadPermissions {
         return isAllowed;
     }
 
-    /// Whether the caller may read some name that begins with this one.
+    /// Returns whether the caller may read at least one name with this prefix.
     public boolean allowsPartOf(Bytes prefix) {
         return authorizer.checkReadPartOf(caller, KeyRange.prefix(prefix)) == null;
     }
 
-    /// The response, with a header if something was left out of it.
+    /// Returns the response, with the header `X-Consul-Results-Filtered-By-ACLs` added if [#allows]
+    /// has denied anything.
     public ApiResponse mark(ApiResponse response) {
         return hasDenied ? response.with("X-Consul-Results-Filtered-By-ACLs", "true") : response;
     }

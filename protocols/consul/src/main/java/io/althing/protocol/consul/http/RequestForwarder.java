@@ -26,15 +26,16 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Passes requests on to Consul's API of another cluster, with the token of the caller. Any thread.
+/// Forwards requests to the Consul API of another cluster, with the caller's token. Thread-safe.
 final class RequestForwarder implements AutoCloseable {
-    /// Tells the other cluster not to pass the request on again.
+    /// The header that marks a forwarded request, so that the other cluster does not forward it
+    /// again.
     static final String MARK = "X-Althing-Forwarded";
 
     private static final System.Logger LOG = System.getLogger(RequestForwarder.class.getName());
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-    /// Longer than the longest blocking query.
+    /// The timeout of a forwarded request. It is longer than the longest blocking query.
     private static final Duration TIMEOUT = Duration.ofMinutes(11);
 
     private static final List<String> REQUEST_HEADERS = List.of("X-Consul-Token", "Authorization", "Content-Type");
@@ -49,7 +50,7 @@ final class RequestForwarder implements AutoCloseable {
         this.client = client;
     }
 
-    /// Returns null if the address of the other cluster's API is not known.
+    /// Creates a forwarder for a data centre. Returns null if the address of its API is not known.
     ///
     /// @throws IOException if its certificate authorities cannot be read
     static @Nullable RequestForwarder open(Datacenters.Other other, ResponseMemory memory) throws IOException {
@@ -83,14 +84,16 @@ final class RequestForwarder implements AutoCloseable {
         return context;
     }
 
-    /// @param body of the request
-    /// @throws ApiException if its address or a header is not valid
+    /// Forwards a request, and sends the other cluster's response to the client.
+    ///
+    /// @param body the body of the request
+    /// @throws ApiException if the request's URL or one of its headers is not valid
     void forward(HttpExchange exchange, Bytes body, Disconnection disconnection) {
         HttpRequest request;
         try {
             request = request(exchange.request(), body);
         } catch (IllegalArgumentException _) {
-            // Its text could contain the token.
+            // Do not repeat the exception's message, which could contain the token.
             throw ApiException.badRequest("the request cannot be passed on to another data centre: its URL or a header"
                     + " has characters that must be encoded");
         }

@@ -6,7 +6,7 @@ import io.althing.store.command.CommandResult.Failure;
 import io.althing.store.command.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 
-/// The memory of responses until they are sent. Any thread.
+/// Limits the memory that responses use until they are sent. Thread-safe.
 public final class ResponseMemory {
     private final ResponseBudget budget;
     private final ResponseBodies bodies;
@@ -16,19 +16,21 @@ public final class ResponseMemory {
         this.bodies = new ResponseBodies(budget);
     }
 
-    /// For a response of another cluster, while it arrives.
+    /// Returns a subscriber that receives a response from another cluster within the memory limit.
     CountedBody received() {
         return new CountedBody(budget.open());
     }
 
-    /// Returns the body for one client, which has to release it.
+    /// Returns a buffer with the response's body for one client. The caller must release or send
+    /// it.
     ///
-    /// @throws MemoryBudget.Refused if clients have not received too many large responses yet
+    /// @throws MemoryBudget.Refused if too much memory is held by responses that clients have not
+    ///     read yet
     ByteBuf body(ApiResponse response) {
         return bodies.of(response.body());
     }
 
-    /// The error for a client whose response was refused.
+    /// Returns the error for a client whose response did not fit into the memory limit.
     static ApiException error(MemoryBudget.Refused refusal) {
         return refusal.failure() == Failure.RESPONSE_TOO_LARGE
                 ? new ApiException(413, "the response is too large: read a part of it, such as a longer prefix")

@@ -11,18 +11,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Results of queries for which several clients wait: the first one that a change wakes reads and
-/// encodes it, the others send the same bytes. A result is kept only while clients wait for the next
-/// one. Any thread.
+/// Shares the response of a query among the clients that wait for it. After a change, the first
+/// client to wake up reads and encodes the result, and the others send the same bytes. A result is
+/// kept only while clients use the query. Thread-safe.
 final class SharedResponses {
     private static final int NOT_FOUND = 404;
 
-    /// A larger result is not kept while its clients only wait: they may be many, with different
-    /// queries.
+    /// A larger response is only weakly referenced, because many clients may be waiting with
+    /// different queries.
     private static final int KEPT_BYTES_MAX = 16 << 10;
 
-    /// @param authState of the permissions that the result was filtered by
-    /// @param response as long as it is kept or being sent
+    /// A cached response.
+    ///
+    /// @param authState the users and roles by whose permissions the response was filtered
+    /// @param response supplies the response, or null once a large response was garbage-collected
     private record Result(long index, AuthState authState, Supplier<@Nullable ApiResponse> response) {
         static Result of(long index, AuthState authState, ApiResponse response) {
             return new Result(
@@ -32,14 +34,15 @@ final class SharedResponses {
         }
     }
 
-    /// The result of one query.
+    /// The cached index and response of one query.
     static final class Shared {
         private int users;
         private long revision = -1;
         private long index;
         private @Nullable Result last;
 
-        /// Clients that get 0 would ask again at once.
+        /// Returns the index of the query's result. It is at least 1, because a client that gets 0
+        /// would ask again at once.
         synchronized long index(KeyspaceView keys, BlockingQuery query) {
             if (keys.revision() != revision) {
                 index = Math.max(1, query.index().applyAsLong(keys));
@@ -71,15 +74,16 @@ final class SharedResponses {
                 if (e.status() != NOT_FOUND) {
                     throw e;
                 }
-                // A client can wait until there is something.
+                // Treat "not found" as a normal result with an index, so that a client can wait until the object
+                // exists.
                 return ApiResponse.text(e.status(), e.text());
             }
         }
     }
 
-    /// Equal for clients that get the same result.
+    /// Identifies a query. Clients with equal keys get the same result.
     ///
-    /// @param user null for an anonymous client
+    /// @param user the name of the user, or null for an anonymous client
     record Key(@Nullable String user, String path, SortedMap<String, List<String>> parameters) {}
 
     private final Map<Key, Shared> byQuery = new ConcurrentHashMap<>();
@@ -92,7 +96,7 @@ final class SharedResponses {
         });
     }
 
-    /// To be called once for each [#acquire].
+    /// Releases a query. Call this exactly once for each call of [#acquire].
     void release(Key query) {
         byQuery.computeIfPresent(query, (_, shared) -> --shared.users == 0 ? null : shared);
     }

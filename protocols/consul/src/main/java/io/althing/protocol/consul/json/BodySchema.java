@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The fields that the body of a request may have. Consul refuses unknown fields in most bodies, so a
-/// misspelt `Check` does not register a service that is always healthy. A field with an empty value is
-/// always accepted, as many clients send all that they know.
+/// Defines which fields the body of a request may have. Consul rejects unknown fields in most
+/// bodies, so that a misspelt `Check` does not register a service that is always healthy. A field
+/// with an empty value is always accepted, because many clients send every field they know.
 public final class BodySchema {
-    /// An object whose fields are data, or are kept as they are.
+    /// The schema that accepts an object with any fields.
     private static final BodySchema ANY = new BodySchema(false);
 
     private static final String ENTERPRISE = "there are no namespaces and partitions, as in Consul's community edition";
@@ -25,7 +25,7 @@ public final class BodySchema {
     private static final Set<String> SCOPES = Set.of("namespace", "partition");
     private static final Set<String> EMPTY_VALUES = Set.of("null", "\"\"", "false", "0");
 
-    /// `/v1/agent/check/register`, and the checks in [#AGENT_SERVICE].
+    /// The schema for `/v1/agent/check/register`, and for the checks in [#AGENT_SERVICE].
     public static final BodySchema AGENT_CHECK = strict("ID CheckID Name Notes Status ServiceID Token TTL Args"
                     + " ScriptArgs Shell HTTP Method Header Body DisableRedirects TCP TCPUseTLS UDP GRPC GRPCUseTLS"
                     + " H2PING H2PingUseTLS TLSServerName TLSSkipVerify AliasNode AliasService Interval Timeout"
@@ -33,44 +33,46 @@ public final class BodySchema {
                     + " DeregisterCriticalServiceAfter")
             .refusing("Script DockerContainerID OSService", PROGRAMS);
 
-    /// `/v1/agent/service/register`.
+    /// The schema for `/v1/agent/service/register`.
     public static final BodySchema AGENT_SERVICE =
             service("Name Token").with("Check", AGENT_CHECK).with("Checks", AGENT_CHECK);
 
-    /// `/v1/agent/check/update`.
+    /// The schema for `/v1/agent/check/update`.
     public static final BodySchema CHECK_UPDATE = strict("Status Output");
 
-    /// Clients write back what they have read, so the fields of responses are accepted.
+    /// The schema for a service in the catalog. It accepts the fields of responses too, because
+    /// clients write back what they have read.
     private static final BodySchema SERVICE = service("Service ContentHash Datacenter" + INDEXES);
 
     private static final BodySchema CHECK = strict("Node CheckID Name Status Notes Output ServiceID ServiceName"
                     + " ServiceTags Type Interval Timeout ExposedPort" + INDEXES)
             .with("Definition", lenient().refusing("SessionName", "checks do not follow sessions: use a TTL check"));
 
-    /// `/v1/catalog/register`.
+    /// The schema for `/v1/catalog/register`.
     public static final BodySchema CATALOG_REGISTRATION = node("NodeMeta SkipNodeUpdate Token WriteRequest")
             .with("Service", SERVICE)
             .with("Check", CHECK)
             .with("Checks", CHECK);
 
-    /// `/v1/catalog/deregister`. With a misspelt `ServiceID`, it would remove the whole node.
+    /// The schema for `/v1/catalog/deregister`. It must be strict: if a misspelt `ServiceID` were
+    /// ignored, the whole node would be removed.
     public static final BodySchema CATALOG_DEREGISTRATION =
             strict("Node Address Datacenter ServiceID CheckID Token WriteRequest");
 
-    /// An operation of `/v1/txn`.
+    /// The schema for one operation of `/v1/txn`.
     public static final BodySchema OPERATION = new BodySchema(true)
             .with("KV", strict("Verb Key Value Flags Index Session"))
             .with("Node", strict("Verb").with("Node", node("Meta")))
             .with("Service", strict("Verb Node").with("Service", SERVICE))
             .with("Check", strict("Verb").with("Check", CHECK));
 
-    /// `/v1/acl`, where Consul ignores unknown fields.
+    /// The schema for `/v1/acl`, where Consul ignores unknown fields.
     public static final BodySchema ACL = lenient();
 
-    /// `/v1/session/create`, where Consul ignores unknown fields.
+    /// The schema for `/v1/session/create`, where Consul ignores unknown fields.
     public static final BodySchema SESSION = lenient().with("ServiceChecks", lenient());
 
-    /// `/v1/query`.
+    /// The schema for `/v1/query`.
     public static final BodySchema QUERY = strict("ID Name Session Token RaftIndex" + INDEXES)
             .with("Template", strict("Type Regexp RemoveEmptyTags"))
             .with("DNS", strict("TTL"))
@@ -82,7 +84,8 @@ public final class BodySchema {
 
     private final boolean isStrict;
 
-    /// By normalized name. Both are filled only while the constants are made.
+    /// The schemas of the accepted fields, by normalized name. This map and `reasons` only change
+    /// while the constants are initialized.
     private final Map<String, BodySchema> accepted = new TreeMap<>();
 
     private final Map<String, String> reasons = new TreeMap<>();
@@ -95,7 +98,9 @@ public final class BodySchema {
         return new BodySchema(false).refusing("Namespace Partition", ENTERPRISE);
     }
 
-    /// @param names separated by spaces
+    /// Returns a schema that rejects unknown fields.
+    ///
+    /// @param names the accepted fields, separated by spaces
     private static BodySchema strict(String names) {
         var schema = new BodySchema(true)
                 .refusing("Namespace Partition", ENTERPRISE)
@@ -116,7 +121,10 @@ public final class BodySchema {
         return strict(names + " ID Node Address Datacenter TaggedAddresses Locality" + INDEXES);
     }
 
-    /// @param schema of the object in the field, or of each object in its list
+    /// Adds an accepted field.
+    ///
+    /// @param schema the schema of the object in the field, or of each object if the field is a
+    ///     list
     private BodySchema with(String name, BodySchema schema) {
         accepted.put(JsonFields.normalized(name), schema);
         return this;
@@ -129,14 +137,18 @@ public final class BodySchema {
         return this;
     }
 
-    /// The body of a request as a JSON object.
+    /// Parses the body of a request as a JSON object, and checks it against this schema.
     ///
-    /// @throws ApiException if it is none, or has a field that is unknown or not served
+    /// @throws ApiException if the body is not an object, or has a field that is unknown or not
+    ///     supported
     public JsonFields read(ApiCall call) {
         return read(call.parsedBody(), "");
     }
 
-    /// @param place for errors: empty for the whole body
+    /// Checks a JSON object against this schema, and returns its fields.
+    ///
+    /// @param place the path of the object for error messages, or an empty string for the whole
+    ///     body
     /// @throws ApiException as [#read(ApiCall)] does
     public JsonFields read(@Nullable JsonElement json, String place) {
         if (json instanceof JsonObject object) {
@@ -145,7 +157,8 @@ public final class BodySchema {
         return JsonFields.of(json, place);
     }
 
-    /// Whether a value means the same as the absence of its field. `{}` does not: it asks for a sidecar.
+    /// Returns whether a value means the same as omitting its field. `{}` does not, because
+    /// `"SidecarService": {}` asks for a sidecar.
     static boolean isEmpty(JsonElement value) {
         return value instanceof JsonArray list
                 ? list.isEmpty()

@@ -16,25 +16,26 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// How a check is run, in Consul's words.
+/// Converts the definition of a check, which says how the check is run, to and from Consul's JSON.
 final class CheckDefinitionJson {
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
     private static final Duration SCRIPT_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 
-    /// As in Consul, so that an instance outlives a short failure of its check.
+    /// The shortest time after which a critical instance is deregistered. Consul has the same
+    /// minimum, so that an instance survives a short failure of its check.
     private static final Duration DEREGISTER_AFTER_MIN = Duration.ofMinutes(1);
 
-    /// The option with a type that a catalog registration names.
+    /// The name of the option that stores the `Type` of a check from a catalog registration.
     private static final String TYPE = "type";
 
-    /// The option with the `DeregisterCriticalServiceAfter` of a catalog registration. Consul only stores
-    /// it, for an external monitor.
+    /// The name of the option that stores the `DeregisterCriticalServiceAfter` of a catalog
+    /// registration. Consul also only stores this value, for use by an external monitor.
     private static final String DEREGISTER_AFTER = "deregister-after";
 
     private static final String HEADER = "header.";
 
-    /// Fields with the target of each kind.
+    /// For each kind of check, the JSON field that holds its target.
     private static final Map<CheckKind, String> TARGETS = new TreeMap<>(Map.of(
             CheckKind.HTTP, "HTTP",
             CheckKind.TCP, "TCP",
@@ -42,11 +43,11 @@ final class CheckDefinitionJson {
             CheckKind.GRPC, "GRPC",
             CheckKind.H2PING, "H2PING"));
 
-    /// Fields of options, which are texts.
+    /// Maps the names of string options to their JSON fields.
     private static final Map<String, String> TEXTS =
             new TreeMap<>(Map.of("method", "Method", "body", "Body", "tls-server-name", "TLSServerName"));
 
-    /// Whether the check uses TLS, by kind.
+    /// For each kind of check, the JSON field that turns on TLS.
     private static final Map<CheckKind, String> TLS = new TreeMap<>(
             Map.of(CheckKind.TCP, "TCPUseTLS", CheckKind.GRPC, "GRPCUseTLS", CheckKind.H2PING, "H2PingUseTLS"));
 
@@ -58,9 +59,10 @@ final class CheckDefinitionJson {
         return given.isEmpty() && !isReported ? definition.kind().name().toLowerCase(Locale.ROOT) : given;
     }
 
-    /// Empty unless the check has a target or is a script. Agents run what this says.
+    /// Returns the `Definition` object of a check, from which agents run the check. It is empty
+    /// unless the check has a target or is a script.
     ///
-    /// @param showsSecrets whether it has the password of the URL, the headers and the body
+    /// @param showsSecrets whether to include the password in the URL, the headers and the body
     static JsonObject of(CheckDefinition definition, boolean showsSecrets) {
         var json = new JsonObject();
         String target = TARGETS.get(definition.kind());
@@ -102,7 +104,7 @@ final class CheckDefinitionJson {
         json.addProperty(
                 "DeregisterCriticalServiceAfter",
                 definition.options().getOrDefault(DEREGISTER_AFTER, GoDuration.format(definition.deregisterAfter())));
-        // Consul does not list the counts, so they are left out unless they matter.
+        // Consul does not return these thresholds, so add them only if they differ from the default.
         if (definition.successesBeforePassing() > 1
                 || definition.failuresBeforeWarning() > 1
                 || definition.failuresBeforeCritical() > 1) {
@@ -113,13 +115,16 @@ final class CheckDefinitionJson {
         return json;
     }
 
-    /// The program and its arguments; empty unless the check is a script.
+    /// Returns the program and its arguments, or an empty list if the check is not a script.
     static List<String> command(JsonFields fields) {
         return fields.texts(fields.has("Args") ? "Args" : "ScriptArgs");
     }
 
-    /// @param agent the node whose agent runs the check; empty if the members do
-    /// @throws ApiException if the check has no kind, or one that cannot be run there
+    /// Parses the definition of a check that is registered through `/v1/agent`.
+    ///
+    /// @param agent the node whose agent runs the check, or an empty string if the members run it
+    /// @throws ApiException if the definition is not valid, or is a script that members would have
+    ///     to run
     static CheckDefinition parseForAgent(JsonFields fields, String id, String agent) {
         boolean isScript = !command(fields).isEmpty();
         if (isScript && agent.isEmpty()) {
@@ -160,11 +165,11 @@ final class CheckDefinitionJson {
                 count(fields, "FailuresBeforeWarning", failuresBeforeCritical),
                 failuresBeforeCritical,
                 deregisterAfter.isZero() ? Duration.ZERO : longer(deregisterAfter, DEREGISTER_AFTER_MIN),
-                // Members know the health of all instances already.
+                // An alias check needs no agent, because members already know the health of all instances.
                 kind == CheckKind.ALIAS ? "" : agent);
     }
 
-    /// As in Consul, 0 means that the number is not set.
+    /// Returns a threshold, or `absent` if it is not set. As in Consul, 0 means "not set".
     private static int count(@Nullable JsonFields fields, String name, int absent) {
         int count = fields == null ? 0 : fields.number(name, 0);
         return count > 0 ? count : absent;
@@ -174,9 +179,10 @@ final class CheckDefinitionJson {
         return one.compareTo(other) > 0 ? one : other;
     }
 
-    /// Such a check runs on its own node, if at all.
+    /// Parses the definition of a check from a catalog registration. Members never run such a
+    /// check; only the agent on its node does, if there is one.
     ///
-    /// @param fields of the check
+    /// @param fields the fields of the check
     static CheckDefinition parseForCatalog(JsonFields fields, String id, String node) {
         JsonFields definition = fields.object("Definition");
         String type = fields.text("Type");
@@ -226,7 +232,8 @@ final class CheckDefinitionJson {
         return CheckKind.REPORTED;
     }
 
-    /// The command of a script stays with its agent, which finds it by the ID of the check.
+    /// Returns the target of a check. For a script, this is the check's ID: the command stays with
+    /// the agent, which looks it up by that ID.
     private static String target(JsonFields fields, CheckKind kind, String id) {
         if (kind == CheckKind.SCRIPT) {
             return id;
@@ -243,7 +250,7 @@ final class CheckDefinitionJson {
             }
         });
         String tls = TLS.get(kind);
-        // Consul's ping of HTTP/2 uses TLS unless it is turned off.
+        // As in Consul, an HTTP/2 ping uses TLS unless TLS is explicitly turned off.
         if (tls != null && (fields.flag(tls) || kind == CheckKind.H2PING && !fields.has(tls))) {
             options.put("tls", "true");
         }

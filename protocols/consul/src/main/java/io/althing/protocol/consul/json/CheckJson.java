@@ -16,25 +16,31 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Health checks as `/v1/health/node` returns them.
+/// Converts health checks to and from Consul's JSON, in the form that `/v1/health/node` returns.
 public final class CheckJson {
-    /// The check that takes a node out of service.
+    /// The ID of the check that puts a node into maintenance mode.
     public static final String NODE_MAINTENANCE = "_node_maintenance";
 
-    /// The check that takes an instance out of service begins with this, before the ID.
+    /// The ID of the check that puts an instance into maintenance mode is this prefix, followed by
+    /// the instance's ID.
     public static final String SERVICE_MAINTENANCE = "_service_maintenance:";
 
     private CheckJson() {}
 
-    /// @param instance that the check belongs to; null for a check of the node
+    /// Returns the JSON of a check, without the secrets in its definition.
+    ///
+    /// @param instance the instance that the check belongs to, or null for a check of the node
     public static JsonObject of(Registered<Check> registered, @Nullable Instance instance) {
         return of(registered, instance, false);
     }
 
-    /// @param showsSecrets whether the definition has the password of its URL, its headers and its body
+    /// Returns the JSON of a check.
+    ///
+    /// @param showsSecrets whether the definition includes the password in its URL, its headers and
+    ///     its body
     public static JsonObject of(Registered<Check> registered, @Nullable Instance instance, boolean showsSecrets) {
         Check check = registered.value();
-        // In Consul the check of a server has no type and no TTL.
+        // Hide the definition of a member's own check: in Consul, a server's check has no type and no TTL.
         CheckDefinition definition = MemberCheck.is(check) ? CheckDefinition.REPORTED : check.definition();
         var json = new JsonObject();
         json.addProperty("Node", check.id().node());
@@ -61,13 +67,14 @@ public final class CheckJson {
         return isMaintenance ? "maintenance" : CheckDefinitionJson.type(definition);
     }
 
-    /// Reads a check that an agent or the cluster runs.
+    /// Parses a check that is registered through `/v1/agent`.
     ///
-    /// @param instance the ID of its service instance; empty for a check of the node
-    /// @param service for its title, unless it has one
-    /// @param name its ID unless the registration has one
-    /// @param agent the node whose agent runs the check; empty if the members do
-    /// @throws ApiException if it is not valid
+    /// @param instance the ID of the check's service instance, or an empty string for a check of
+    ///     the node
+    /// @param service the service name, used in the default title
+    /// @param name the ID to use if the registration has none
+    /// @param agent the node whose agent runs the check, or an empty string if the members run it
+    /// @throws ApiException if the check is not valid
     public static Check parseForAgent(
             JsonFields fields, String node, String instance, String service, String name, String agent) {
         String id = id(fields, name);
@@ -82,24 +89,25 @@ public final class CheckJson {
                 CheckDefinitionJson.parseForAgent(fields, id, agent));
     }
 
-    /// The ID of a check that is registered through `/v1/agent`.
+    /// Returns the ID of a check that is registered through `/v1/agent`.
     ///
-    /// @param name its ID unless the registration has one
+    /// @param name the ID to use if the registration has none
     public static String id(JsonFields fields, String name) {
         String given = fields.text("CheckID").isEmpty() ? fields.text("ID") : fields.text("CheckID");
         return given.isEmpty() ? name : given;
     }
 
-    /// The program and the arguments of such a check; empty unless it is a script.
+    /// Returns the program and the arguments of a script check, or an empty list for other checks.
     public static List<String> command(JsonFields fields) {
         return CheckDefinitionJson.command(fields);
     }
 
-    /// The checks in the registration of a service instance, by the ID that each gets unless it has one.
+    /// Returns the checks in the registration of a service instance. The key of each check is its
+    /// default ID, which applies if the check names no ID itself.
     public static Map<String, JsonFields> inService(JsonFields service, String instance) {
         var descriptions = new ArrayList<JsonFields>();
         JsonFields single = service.object("Check");
-        // Clients send an empty object for no check.
+        // Some clients send an empty object to mean "no check".
         if (single != null && !service.entries("Check").values().stream().allMatch(BodySchema::isEmpty)) {
             descriptions.add(single);
         }
@@ -112,10 +120,11 @@ public final class CheckJson {
         return checks;
     }
 
-    /// Reads a check of a catalog registration or a transaction, which the client reports or runs.
+    /// Parses a check from a catalog registration or a transaction. Members do not run such a
+    /// check.
     ///
-    /// @param node unless the check names one
-    /// @throws ApiException if it is not valid
+    /// @param node the node to use if the check names none
+    /// @throws ApiException if the check is not valid
     public static Check parseForCatalog(JsonFields fields, String node) {
         String on = fields.text("Node").isEmpty() ? node : fields.text("Node");
         String id = fields.text("CheckID").isEmpty() ? fields.text("Name") : fields.text("CheckID");

@@ -4,7 +4,7 @@ import io.althing.feature.registry.state.model.Health;
 import io.althing.protocol.consul.http.ApiException;
 import java.util.Locale;
 
-/// Consul's words for the health.
+/// Converts a [Health] to and from Consul's statuses `passing`, `warning` and `critical`.
 public final class HealthText {
     private HealthText() {}
 
@@ -12,8 +12,9 @@ public final class HealthText {
         return health.name().toLowerCase(Locale.ROOT);
     }
 
-    /// @param text also the short forms `pass`, `warn` and `fail`
-    /// @throws ApiException if it is none of them
+    /// Parses a status. The short forms `pass`, `warn` and `fail` are accepted too.
+    ///
+    /// @throws ApiException if the text is not a status
     public static Health parse(String text) {
         return switch (text) {
             case "passing", "pass" -> Health.PASSING;

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import java.util.Collection;
 import java.util.Map;
 
-/// JSON of lists and maps of text.
+/// Converts lists and maps of strings into JSON.
 public final class JsonLists {
     private JsonLists() {}
 

@@ -10,8 +10,10 @@ public final class NameRules {
 
     private NameRules() {}
 
-    /// @param what for the error, such as `service name`
-    /// @throws ApiException if the name cannot be used
+    /// Returns the name if it is valid: 1 to 255 characters, without control characters.
+    ///
+    /// @param what the kind of name for the error message, such as `service name`
+    /// @throws ApiException if the name is not valid
     public static String checked(String what, String name) {
         if (name.isEmpty()) {
             throw ApiException.badRequest("Missing " + what);

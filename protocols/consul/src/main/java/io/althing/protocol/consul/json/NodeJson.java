@@ -8,11 +8,12 @@ import io.althing.protocol.consul.http.JsonFields;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Nodes as `/v1/catalog/nodes` returns them.
+/// Converts nodes to and from Consul's JSON, in the form that `/v1/catalog/nodes` returns.
 ///
-/// @param datacenter of all nodes
+/// @param datacenter the data centre that is reported for all nodes
 public record NodeJson(String datacenter) {
-    /// The labels that keep the fields of `Locality` begin with this. Clients of Consul do not see them.
+    /// The prefix of the labels that store the fields of `Locality`. These labels are hidden from
+    /// Consul's clients.
     private static final String LOCALITY = "consul.locality.";
 
     private static final List<String> LOCALITY_FIELDS = List.of("Region", "Zone");
@@ -41,16 +42,16 @@ public record NodeJson(String datacenter) {
         return json;
     }
 
-    /// Reads the node of a catalog registration or a transaction.
+    /// Parses the node of a catalog registration or a transaction.
     ///
     /// @param labels the name of the field that has the labels
-    /// @throws ApiException if it is not valid
+    /// @throws ApiException if the node is not valid
     public static Node parse(JsonFields fields, String labels) {
         NameRules.checked("node address", fields.text("Address"));
         return parseIncomplete(fields, labels);
     }
 
-    /// As before, but the node may lack an address, until it is registered again.
+    /// Parses a node like [#parse], but does not require an address.
     public static Node parseIncomplete(JsonFields fields, String labels) {
         var all = new TreeMap<>(fields.textEntries(labels));
         JsonFields locality = fields.object("Locality");

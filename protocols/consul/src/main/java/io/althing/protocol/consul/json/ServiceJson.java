@@ -14,16 +14,17 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Service instances as `/v1/agent/services` and `/v1/health/service` return them.
+/// Converts service instances to and from Consul's JSON, in the form that `/v1/agent/services` and
+/// `/v1/health/service` return.
 public final class ServiceJson {
-    /// Fields without a meaning for the registry: clients get them back as they registered them.
+    /// The fields that are stored as opaque JSON in a label, and returned to clients unchanged.
     private static final List<String> OPAQUE = List.of("Kind", "Proxy", "Connect", "SocketPath", "Ports", "Locality");
 
     private static final int PORT_MAX = 65_535;
 
     private ServiceJson() {}
 
-    /// An instance with the revisions of its changes.
+    /// Returns the JSON of an instance, including `CreateIndex` and `ModifyIndex`.
     public static JsonObject of(Registered<ServiceInstance> registered) {
         JsonObject json = of(registered.value().definition());
         for (String field : List.of("Proxy", "Connect")) {
@@ -52,9 +53,10 @@ public final class ServiceJson {
         return json;
     }
 
-    /// The instance in the form of `/v1/catalog/service`, whose names begin with `Service`.
+    /// Returns the JSON of an instance in the form of `/v1/catalog/service`, where the instance's
+    /// fields have the prefix `Service`.
     ///
-    /// @param node fields of the node
+    /// @param node the JSON of the instance's node
     public static JsonObject ofCatalog(Registered<ServiceInstance> registered, JsonObject node) {
         JsonObject service = of(registered);
         var json = new JsonObject();
@@ -93,17 +95,17 @@ public final class ServiceJson {
         return json;
     }
 
-    /// Reads a registration.
+    /// Parses the registration of a service instance.
     ///
-    /// @param name the name of the field that has the name of the service: `Name` for an agent,
-    ///     `Service` elsewhere
-    /// @throws ApiException if it is not valid
+    /// @param name the field that holds the service name: `Name` in the agent's API, and `Service`
+    ///     elsewhere
+    /// @throws ApiException if the registration is not valid
     public static Instance parse(JsonFields fields, String node, String name) {
         String service = NameRules.checked("service name", fields.text(name));
         String id = fields.text("ID");
         JsonFields weights = fields.object("Weights");
         if (weights != null && weights.number("Passing", 1) == 0 && weights.number("Warning", 1) == 0) {
-            // Clients in Go send zeros for what is not set.
+            // Go clients send zeros for fields that are not set.
             weights = null;
         }
         return new Instance(

@@ -1,4 +1,5 @@
-/// Nodes, service instances and health checks of the registry as Consul's JSON, in both directions.
+/// Converts the nodes, service instances and health checks of the registry to and from Consul's
+/// JSON.
 @NullMarked
 package io.althing.protocol.consul.json;
 

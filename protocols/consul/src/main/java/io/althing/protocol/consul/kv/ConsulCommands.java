@@ -14,17 +14,19 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Requests to the state machine of Consul's keys and sessions.
+/// Helpers for sending requests to the state machine that stores Consul's keys and sessions.
 public final class ConsulCommands {
     private ConsulCommands() {}
 
     /// Sends a request on behalf of the caller.
     ///
-    /// @param done takes the response, which may be a refusal
+    /// @param done receives the response, which may be a refusal
     public static void write(ApiCall call, ConsulRequest request, Consumer<ModuleResponse> done) {
         call.write(command(request), result -> done.accept(response(result)));
     }
 
+    /// Encodes a request as a command.
+    ///
     /// @throws ApiException if the request is too large
     public static Command.ModuleRequest command(ConsulRequest request) {
         try {
@@ -47,7 +49,8 @@ public final class ConsulCommands {
         throw new ApiException(500, "unexpected result: " + result);
     }
 
-    /// Returns null for a text that is no UUID: nothing has such an id.
+    /// Parses a UUID. Returns null if the text is not a UUID, which means that no object has this
+    /// id.
     public static @Nullable UUID id(String text) {
         try {
             // UUID.fromString also accepts shorter forms.
@@ -57,7 +60,7 @@ public final class ConsulCommands {
         }
     }
 
-    /// An unsigned number for JSON.
+    /// Converts an unsigned 64-bit number into a value that JSON prints without a sign.
     static Number unsigned(long number) {
         return number >= 0 ? number : new BigInteger(Long.toUnsignedString(number));
     }

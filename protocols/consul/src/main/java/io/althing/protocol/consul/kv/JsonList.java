@@ -10,7 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 
-/// A long list as JSON. Elements are encoded one by one, so that only the text is in memory.
+/// Builds a long JSON list. Elements are encoded one by one, so that only the encoded text is kept
+/// in memory.
 final class JsonList {
     private static final Gson GSON =
             new GsonBuilder().serializeNulls().disableHtmlEscaping().create();
@@ -19,13 +20,15 @@ final class JsonList {
     private byte[] text = new byte[256];
     private int size;
 
-    /// @param memoryBudget asked for the memory of the text
+    /// @param memoryBudget the budget from which the memory for the text is reserved
     JsonList(MemoryBudget memoryBudget) {
         this.memoryBudget = memoryBudget;
         append(new byte[] {'['});
     }
 
-    /// @throws MemoryBudget.Refused if there is no memory for a list of this length
+    /// Appends an element.
+    ///
+    /// @throws MemoryBudget.Refused if the budget has no memory for the longer list
     void add(JsonElement element) {
         if (size > 1) {
             append(new byte[] {','});

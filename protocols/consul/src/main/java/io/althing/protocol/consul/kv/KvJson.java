@@ -6,7 +6,7 @@ import com.google.gson.JsonPrimitive;
 import io.althing.feature.consul.state.KvEntry;
 import java.util.Base64;
 
-/// Entries as clients receive them.
+/// Converts key-value entries into Consul's JSON.
 final class KvJson {
     private KvJson() {}
 

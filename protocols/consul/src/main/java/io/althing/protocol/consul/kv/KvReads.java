@@ -12,14 +12,14 @@ import io.althing.protocol.consul.http.BlockingQuery;
 import io.althing.protocol.consul.http.ReadPermissions;
 import java.util.Map;
 
-/// Reads of one key, of all below a prefix, or only of their names.
+/// Handles `GET /v1/kv`, which reads one key, all entries below a prefix, or only their keys.
 final class KvReads {
     private KvReads() {}
 
     static void get(ApiCall call) {
         String key = call.part(0);
         if (call.has("keys")) {
-            // Consul has always accepted the second spelling.
+            // Consul has always accepted the misspelling "seperator" too.
             String separator = call.has("separator") ? call.parameter("separator") : call.parameter("seperator");
             try {
                 KeyPage.checkSeparator(separator);
@@ -44,7 +44,8 @@ final class KvReads {
                     ConsulModule.MACHINE,
                     ConsulView.changesOfKey(key),
                     keys -> {
-                        // How long a request waits would tell when the key has changed.
+                        // Check the permission here too: the duration of a blocking query would reveal when the key
+                        // changes.
                         call.requireRead(ConsulView.nameOfKey(key));
                         return new ConsulView(keys).revisionOfKey(key);
                     },
@@ -62,7 +63,8 @@ final class KvReads {
         call.answer(new BlockingQuery(
                 ConsulModule.MACHINE,
                 ConsulView.changesOfKeys(prefix),
-                // With the index of any prefix, a client could find all keys letter by letter.
+                // Hide the index of unreadable prefixes. Otherwise a client could discover all keys letter by
+                // letter.
                 keys -> call.permissions().allowsPartOf(ConsulView.nameOfKey(prefix))
                         ? new ConsulView(keys).revisionOfKeys(prefix)
                         : 0,
@@ -88,7 +90,7 @@ final class KvReads {
             throw ApiException.notFound("");
         }
         if (call.has("raw")) {
-            // A browser must not run what clients have stored.
+            // These headers stop a browser from running a stored value as HTML or script.
             var headers = Map.of("X-Content-Type-Options", "nosniff", "Content-Security-Policy", "sandbox");
             return new ApiResponse(200, "text/plain; charset=utf-8", entry.value(), headers);
         }

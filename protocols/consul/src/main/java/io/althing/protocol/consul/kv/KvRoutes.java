@@ -3,9 +3,10 @@ package io.althing.protocol.consul.kv;
 import io.althing.protocol.consul.http.ApiRoute;
 import java.util.List;
 
-/// Calls for keys, and transactions.
+/// The routes for keys and for transactions.
 public final class KvRoutes {
-    /// A restore would have to replace the state of all protocols, also of those with other clients.
+    /// The error for Consul's snapshot API. It is not supported, because a restore would also have
+    /// to replace the data of all other protocols.
     private static final String SNAPSHOTS =
             "snapshots of Consul are not supported: back the whole cluster up, see `althing ctl backup`";
 

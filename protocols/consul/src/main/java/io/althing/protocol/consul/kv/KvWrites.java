@@ -11,7 +11,8 @@ import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Writes and deletions of one key or a tree. The response is `false` if a condition does not hold.
+/// Handles `PUT` and `DELETE` on `/v1/kv`, for one key or a tree of keys. The response is `false`
+/// if a condition such as `cas` does not hold.
 final class KvWrites {
     private KvWrites() {}
 
@@ -75,11 +76,12 @@ final class KvWrites {
         });
     }
 
-    /// An unsigned number; 0 if the parameter is missing.
+    /// Parses a parameter as an unsigned number. Returns 0 if the parameter is missing.
     private static long number(ApiCall call, String parameter) {
         String text = call.parameter(parameter);
         try {
-            // An empty index, as from a variable that is not set, must not mean "if there is no such key".
+            // Reject an empty cas, as from an unset shell variable. As 0, it would mean "only if the key does not
+            // exist".
             return text.isEmpty() && !(parameter.equals("cas") && call.has(parameter))
                     ? 0
                     : Long.parseUnsignedLong(text);

@@ -31,22 +31,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction over keys, nodes, services and checks. All writes take effect in one revision, or
-/// none.
+/// Executes one `/v1/txn` request over keys, nodes, services and checks. Either all writes take
+/// effect, in one revision, or none does.
 ///
-/// An operation that only reads the registry sees the state directly before the transaction, unless
-/// an earlier operation has changed the registry: then it sees the state after the transaction.
+/// An operation that only reads the registry sees the state from just before the transaction. If an
+/// earlier operation changes the registry, the read sees the state after the transaction instead.
 final class TransactionCall {
     private final ApiCall call;
     private final List<TransactionStep> steps;
     private final List<KvOperation> onKeys = new ArrayList<>();
     private final List<RegistryOperation> changes = new ArrayList<>();
 
-    /// Positions in [#steps], for each operation of the lists above.
+    /// For each element of `onKeys`, its position in [#steps]. `changePositions` does the same for
+    /// `changes`.
     private final List<Integer> keyPositions = new ArrayList<>();
     private final List<Integer> changePositions = new ArrayList<>();
 
-    /// Results and errors by position.
+    /// The results, by the position of their operation in [#steps]. `errors` has the same keys.
     private final SortedMap<Integer, List<JsonObject>> results = new TreeMap<>();
     private final SortedMap<Integer, String> errors = new TreeMap<>();
 
@@ -102,7 +103,8 @@ final class TransactionCall {
         return found == null ? null : found.json();
     }
 
-    /// The store checks a transaction that writes.
+    /// Checks the permissions of a read-only transaction. For a transaction that writes, the store
+    /// does this.
     private void checkReads(StoreView store) {
         var command = ConsulCommands.command(new ConsulRequest.Execute(onKeys)).onBehalfOf(call.caller());
         if (store.authorizer().check(command) != null) {
@@ -118,7 +120,7 @@ final class TransactionCall {
         if (!changes.isEmpty()) {
             commands.add(new RegistryRequest(changes).command());
         }
-        // The results may be long.
+        // Build the response on a reader thread, because the results may be large.
         RegistrationPermissions.require(
                 call,
                 changes,
@@ -146,8 +148,9 @@ final class TransactionCall {
         respond();
     }
 
-    /// Whether an operation deletes what does not exist: earlier operations may have deleted it, as
-    /// the checks of an instance. That is no error.
+    /// Returns whether the refused operation is an unconditional delete of something that does not
+    /// exist. That is not an error: an earlier operation may have removed it, for example a check
+    /// together with its instance.
     private boolean isDeleted(RegistryResponse.Refused refused) {
         return switch (changes.get(refused.operation())) {
             case RegistryOperation.DeleteNode(var _, var ifRevision) ->
@@ -207,8 +210,9 @@ final class TransactionCall {
                 });
     }
 
-    /// Reads what the registry has after the transaction, which this member has applied. As in Consul, what
-    /// the caller may not read is left out: an error would say that nothing has changed.
+    /// Reads the results of the registry operations, after this member has applied the transaction.
+    /// As in Consul, results that the caller may not read are left out. An error would wrongly
+    /// suggest that nothing has changed.
     private void readChanges() {
         var registry = new RegistryView(call.environment().member().store().keys(RegistryModule.NUMBER));
         for (int i = changePositions.getFirst(); i < steps.size(); i++) {

@@ -11,22 +11,24 @@ import org.jspecify.annotations.Nullable;
 sealed interface TransactionStep {
     record OnKeys(KvOperation operation) implements TransactionStep {}
 
-    /// On a node, a service instance or a check.
+    /// An operation on a node, a service instance or a check.
     ///
-    /// @param change null if it only reads
-    /// @param subject for errors, such as `node "a"`
-    /// @param result after the operation
+    /// @param change the change to make, or null if the operation only reads
+    /// @param subject describes the target in error messages, such as `node "a"`
+    /// @param result looks up the value that the operation returns
     record OnRegistry(@Nullable RegistryOperation change, String subject, Result result) implements TransactionStep {}
 
     /// Finds the result of an operation.
     interface Result {
         Result NONE = _ -> null;
 
-        /// Returns null if there is none.
+        /// Returns the result in this state of the registry, or null if there is none.
         @Nullable
         Found in(RegistryView view);
     }
 
-    /// @param name that the caller must be allowed to read
+    /// The result of an operation.
+    ///
+    /// @param name the key for which the caller needs read permission to see the result
     record Found(Bytes name, JsonObject json) {}
 }

@@ -30,7 +30,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the operations of a transaction.
+/// Parses the body of a `/v1/txn` request into its operations.
 final class TxnBodyParser {
     private final ApiCall call;
     private final NodeJson nodeJson;
@@ -40,7 +40,9 @@ final class TxnBodyParser {
         this.nodeJson = new NodeJson(call.environment().datacenter());
     }
 
-    /// @throws ApiException if one of them is not valid
+    /// Parses all operations.
+    ///
+    /// @throws ApiException if the body or one of its operations is not valid
     static List<TransactionStep> parse(ApiCall call) {
         JsonElement body = call.parsedBody();
         if (body == null || !body.isJsonArray()) {
@@ -136,11 +138,11 @@ final class TxnBodyParser {
         return Bytes.wrap(value);
     }
 
-    /// An unsigned number of 64 bits; 0 if it is missing.
+    /// Parses a field as an unsigned 64-bit number. Returns 0 if the field is missing.
     private static long number(JsonFields fields, String name) {
         JsonElement value = fields.value(name);
         try {
-            // Refuses exponents that would make the text below long.
+            // Gson rejects huge exponents here, which would otherwise make the plain string very long.
             return value == null
                     ? 0
                     : Long.parseUnsignedLong(value.getAsBigDecimal().toPlainString());
@@ -235,7 +237,8 @@ final class TxnBodyParser {
         });
     }
 
-    /// The name for the permission to read an instance, or its node if there is none.
+    /// Returns the key whose read permission is needed: that of the instance's service, or that of
+    /// the node if there is no instance.
     private static Bytes name(String node, @Nullable Registered<ServiceInstance> instance) {
         return instance == null
                 ? RegistryView.nodeName(node)

@@ -9,7 +9,8 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/// One reading of metrics, in both formats of `/v1/agent/metrics`. Times are in milliseconds.
+/// Collects one set of metric values, and renders it in both formats of `/v1/agent/metrics`: JSON
+/// and Prometheus. Times are in milliseconds.
 public final class ConsulMetrics {
     private static final double MILLIS = 1_000;
     private static final List<Double> QUANTILES = List.of(0.5, 0.9, 0.99);
@@ -19,9 +20,9 @@ public final class ConsulMetrics {
     private final JsonArray counters = new JsonArray();
     private final JsonArray samples = new JsonArray();
 
-    /// Begins with the metrics of this process.
+    /// Creates a set that already has the memory and garbage collection metrics of this process.
     ///
-    /// @param host Consul's JSON has it in the names of these
+    /// @param host the host name, which Consul's JSON includes in the names of these metrics
     public ConsulMetrics(String host) {
         Runtime runtime = Runtime.getRuntime();
         var collectors = ManagementFactory.getGarbageCollectorMXBeans();
@@ -58,8 +59,10 @@ public final class ConsulMetrics {
         return entry;
     }
 
-    /// @param name without `consul.`
-    /// @param labels names and values in turn
+    /// Adds a gauge.
+    ///
+    /// @param name the name without the prefix `consul.`
+    /// @param labels alternating label names and values
     public void gauge(String name, String help, long value, String... labels) {
         gauge("consul.", name, help, value, labels);
     }
@@ -69,7 +72,9 @@ public final class ConsulMetrics {
         entry(gauges, prefix + name, labels).addProperty("Value", value);
     }
 
-    /// @param count since the start
+    /// Adds a counter.
+    ///
+    /// @param count the total since the process started
     void counter(String name, String help, long count) {
         text.counter(flat(name), help).sample(count);
         JsonObject entry = entry(counters, "consul." + name);
@@ -77,8 +82,10 @@ public final class ConsulMetrics {
         entry.addProperty("Sum", count);
     }
 
-    /// @param all seconds since the start
-    /// @param recent those that the quantiles are of
+    /// Adds a timer.
+    ///
+    /// @param all the durations in seconds since the process started
+    /// @param recent the recent durations, from which the quantiles are computed
     void timer(String name, String help, Histogram.Values all, Histogram.Values recent) {
         text.summary(flat(name), help);
         for (double quantile : QUANTILES) {
@@ -101,7 +108,7 @@ public final class ConsulMetrics {
 
     public JsonObject json() {
         var json = new JsonObject();
-        // The form of Go's times.
+        // Format the time as Go does.
         json.addProperty(
                 "Timestamp",
                 Instant.now()

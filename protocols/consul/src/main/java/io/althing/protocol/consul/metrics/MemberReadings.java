@@ -17,12 +17,13 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the metrics of a member that Consul's servers have, too. Any thread.
+/// Serves `/v1/agent/metrics` with those metrics of a member that Consul's servers also have.
+/// Thread-safe.
 public final class MemberReadings {
-    /// Quantiles are of the time since a reading that is at least this old. So is Consul's interval.
+    /// Quantiles cover a recent window of at least this length, which is also Consul's interval.
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// The last two readings of each timer that began a window.
+    /// For each timer, its values at the start of the previous window and of the current window.
     @GuardedBy("this")
     private final Map<String, Window> windows = new TreeMap<>();
 

@@ -30,9 +30,10 @@ final class InstanceSearch {
         this.target = target;
     }
 
-    /// In random order, but instances on one node first.
+    /// Returns the matching instances in random order, except that those on the node `near` come
+    /// first.
     ///
-    /// @param near the name of that node; empty for none
+    /// @param near the name of the preferred node, or an empty string for none
     List<Registered<ServiceInstance>> find(String near) {
         List<Registered<ServiceInstance>> found = new ArrayList<>();
         var instances = registry.spellingsOfService(target.service()).stream()

@@ -17,14 +17,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Executes prepared queries. If there are no instances here, it looks for them in the copies of
-/// other data centres, in the order that the query names.
+/// Executes prepared queries. If this data centre has no matching instances, it fails over to the
+/// copies of other data centres, in the order that the query specifies.
 public final class PreparedSearch {
     private PreparedSearch() {}
 
-    /// @param registry where the instances are
-    /// @param failovers how many other data centres were searched
-    /// @param instances none if there are none anywhere
+    /// The result of a prepared query.
+    ///
+    /// @param registry the registry that was searched last, which is where the instances were found
+    /// @param failovers the number of other data centres that were searched
+    /// @param instances the matching instances; empty if no data centre has any
     public record Result(RegistryLocation registry, int failovers, List<Registered<ServiceInstance>> instances) {}
 
     /// Finds a query by its id or name, and fills in its template. Returns null if there is none.
@@ -41,9 +43,11 @@ public final class PreparedSearch {
                         query.value(), id == null ? idOrName : query.value().name());
     }
 
-    /// @param query as [#find] returns it
-    /// @param near the name of the node whose instances come first; empty for none
-    /// @param isReadable whether the caller may see the service with this exact name
+    /// Executes a query.
+    ///
+    /// @param query a query returned by [#find]
+    /// @param near the node whose instances come first, or an empty string for none
+    /// @param isReadable tests whether the caller may see the service with this exact name
     public static Result execute(StoreView store, PreparedQuery query, String near, Predicate<String> isReadable) {
         var registry = RegistryLocation.LOCAL;
         var instances = new InstanceSearch(registry.view(store), query.target(), isReadable).find(near);
@@ -57,7 +61,8 @@ public final class PreparedSearch {
         return new Result(registry, failovers, instances);
     }
 
-    /// The nearest ones that the query allows, then those that it names.
+    /// Returns the data centres to fail over to: first the nearest ones, as many as the query
+    /// allows, and then those that it names.
     private static Set<String> otherDatacenters(PreparedQuery.Target target, StoreView store) {
         List<String> known = new DatacentersView(store)
                 .nearestFirst().stream().map(Datacenter::name).toList();

@@ -11,9 +11,9 @@ import io.althing.store.StoreView;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// The calls that execute and explain prepared queries.
+/// Handles the requests that execute and explain prepared queries.
 final class QueryExecution {
-    /// Stands for the agent that executes the query.
+    /// The values of `near` that stand for the node of the agent which executes the query.
     private static final List<String> AGENT = List.of("_agent", "_ip");
 
     private QueryExecution() {}

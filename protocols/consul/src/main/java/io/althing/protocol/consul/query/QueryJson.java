@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Definitions of prepared queries as clients send and receive them.
+/// Converts the definitions of prepared queries to and from Consul's JSON.
 final class QueryJson {
     private static final String PREFIX_MATCH = "name_prefix_match";
 
@@ -37,7 +37,7 @@ final class QueryJson {
         json.addProperty("Name", query.name());
         var session = query.session();
         json.addProperty("Session", session == null ? "" : session.toString());
-        // Others than its owner may read the query.
+        // Hide the token, because users other than its owner may read the query.
         json.addProperty("Token", query.token().isEmpty() ? "" : "<hidden>");
         var template = new JsonObject();
         template.addProperty("Type", query.template().matchesPrefix() ? PREFIX_MATCH : "");
@@ -72,7 +72,8 @@ final class QueryJson {
         return dns;
     }
 
-    /// Clients expect absent lists as they have sent them.
+    /// Returns the list as JSON, or JSON null if it is empty. Clients expect a list that they
+    /// omitted to come back as null.
     private static JsonElement list(List<String> texts) {
         return texts.isEmpty() ? JsonNull.INSTANCE : JsonLists.of(texts);
     }
@@ -81,6 +82,8 @@ final class QueryJson {
         return texts.isEmpty() ? JsonNull.INSTANCE : JsonLists.of(texts);
     }
 
+    /// Parses the definition of a query.
+    ///
     /// @throws ApiException if the definition is not valid
     static PreparedQuery parse(JsonFields fields, UUID id) {
         JsonFields service = fields.object("Service");
@@ -94,7 +97,7 @@ final class QueryJson {
         }
         JsonFields dns = fields.object("DNS");
         if (dns != null) {
-            // For the error.
+            // Parse the TTL only to reject an invalid value.
             dns.duration("TTL");
         }
         return new PreparedQuery(

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/// Calls for the definitions of prepared queries, and for their execution.
+/// The routes that create, read, update, delete and execute prepared queries.
 public final class QueryRoutes {
     private QueryRoutes() {}
 

@@ -10,19 +10,21 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Makes a query for one name from a template: `${name.full}`, `${name.prefix}`, `${name.suffix}` and
-/// `${match(N)}` stand for parts of the requested name.
+/// Renders a query template for a requested name. It replaces `${name.full}`, `${name.prefix}`,
+/// `${name.suffix}` and `${match(N)}` by parts of that name.
 final class QueryTemplate {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^${}]*+)\\}");
     private static final Pattern GROUP = Pattern.compile("match\\((\\d{1,3})\\)");
 
-    /// So high that the result takes little memory.
+    /// The steps charged for each inserted character. The cost is high, so that the step limit also
+    /// keeps the result small.
     private static final int STEPS_PER_CHARACTER = 100;
 
     private final PreparedQuery query;
     private final String name;
 
-    /// The groups of the template's expression; empty if it does not match.
+    /// The groups that the template's regular expression captured from the name; empty if it does
+    /// not match.
     private final List<String> groups;
 
     private final Steps steps = new Steps("the template");
@@ -34,7 +36,7 @@ final class QueryTemplate {
         groups = regexp.isEmpty() ? List.of() : Regex.compile(regexp, steps).groupsIn(name, steps);
     }
 
-    /// Returns the query as it is if it is no template.
+    /// Renders a template for a name. A query that is not a template is returned unchanged.
     static PreparedQuery render(PreparedQuery query, String name) {
         return query.template().matchesPrefix() ? new QueryTemplate(query, name).render() : query;
     }
@@ -72,7 +74,7 @@ final class QueryTemplate {
         return VARIABLE.matcher(text).replaceAll(this::value);
     }
 
-    /// An unknown variable is empty.
+    /// Returns the value of a variable, or an empty string if the variable is unknown.
     private String value(MatchResult variable) {
         String expression = variable.group(1).strip();
         var group = GROUP.matcher(expression);

@@ -7,8 +7,8 @@ import io.althing.feature.registry.state.model.Instance;
 import io.althing.feature.registry.state.model.InstanceId;
 import io.althing.feature.registry.state.model.Node;
 
-/// Gives nodes, instances and checks the spelling under which they are registered already. Consul's
-/// catalog ignores the case of their names, and the registry does not.
+/// Rewrites the names of nodes, instances and checks to the spelling under which they are already
+/// registered. Consul's catalog ignores the case of names, but the registry does not.
 public record KnownSpellings(RegistryView view) {
     public Node of(Node node) {
         return new Node(
@@ -41,7 +41,7 @@ public record KnownSpellings(RegistryView view) {
                 check.definition());
     }
 
-    /// For the operations of the catalog: those that put or delete.
+    /// Rewrites the names in a put or delete operation. Other operations are returned unchanged.
     public RegistryOperation of(RegistryOperation operation) {
         return switch (operation) {
             case RegistryOperation.PutNode(var node, var ifRevision) ->

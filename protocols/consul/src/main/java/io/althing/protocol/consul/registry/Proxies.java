@@ -10,8 +10,8 @@ import io.althing.store.module.AsciiCase;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The instances that accept connections of Consul's service mesh for a service: its proxies, and
-/// its own instances that need none.
+/// Finds the instances that accept service mesh connections for a service: its proxies, and its own
+/// instances that support the mesh natively.
 public final class Proxies {
     private Proxies() {}
 

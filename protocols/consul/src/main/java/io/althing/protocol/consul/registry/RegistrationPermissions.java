@@ -13,14 +13,17 @@ import io.althing.store.data.Bytes;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Checks the [RegistrationRules], and who may give an agent a check: the agent sends its request from its own
-/// machine, and the registry shows the response. For both, the caller needs the permission for the node, or the
-/// agent of that node must pass the request on.
+/// Checks the extra permissions that some registrations need. These are the [RegistrationRules],
+/// and the right to make an agent run a check. That right is sensitive, because the agent sends the
+/// check's request from its own machine and the registry shows the response.
+///
+/// Where a registration needs the node's permission, either the caller must have it, or the node's
+/// own agent must have forwarded the request.
 public final class RegistrationPermissions {
     private RegistrationPermissions() {}
 
-    /// Goes on if the caller may register the instances and checks among these operations; otherwise this
-    /// responds or throws the error. To be called after a linearizable read.
+    /// Runs `next` if the caller may register the instances and checks in these operations.
+    /// Otherwise it responds with an error or throws one. Call this after a linearizable read.
     public static void require(ApiCall call, List<RegistryOperation> operations, Runnable next) {
         var view = RegistryLocation.LOCAL.view(call.environment().member().store());
         var nodes = new TreeSet<String>();
@@ -39,11 +42,12 @@ public final class RegistrationPermissions {
             next.run();
             return;
         }
-        // A caller without the permission for the service must not learn which instances exist.
+        // Check the ordinary permission first: a caller without it must not learn which instances exist.
         RegistryProposer.checkPermission(call, new RegistryRequest(operations));
         call.findAgent(agent -> {
             for (String node : nodes) {
-                // An agent may write other nodes only to record their failure.
+                // Accept only the agent's own node. Its permission for other nodes is only meant for recording
+                // their failure.
                 if (!node.equals(call.otherAgent()) || !call.mayWrite(agent, RegistryView.nodeName(node))) {
                     throw new ApiException(
                             403,
@@ -61,7 +65,7 @@ public final class RegistrationPermissions {
         }
     }
 
-    /// Returns the node whose agent sends something for a check; empty for none.
+    /// Returns the node whose agent actively runs the check, or an empty string if no agent does.
     private static String agentOf(Check check) {
         return check.definition().kind() == CheckKind.TTL
                 ? ""

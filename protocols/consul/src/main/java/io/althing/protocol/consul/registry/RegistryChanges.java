@@ -15,17 +15,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The changes of one registration. What is registered already in the same way is left out, so that
-/// clients that register again and again write nothing to the log.
+/// Collects the changes of one registration. Anything that is already registered in the same form
+/// is skipped, so that clients which register repeatedly write nothing to the log.
 public final class RegistryChanges {
     private final ApiCall call;
     private final RegistryView view;
     private final List<RegistryOperation> operations = new ArrayList<>();
 
-    /// What is left out. The caller needs the permission for it all the same.
+    /// The operations that were skipped. The caller still needs the permission for them.
     private final List<RegistryOperation> unchanged = new ArrayList<>();
 
-    /// Leases of checks whose time begins anew, although nothing else changes.
+    /// The leases of unchanged TTL checks, which the registration renews.
     private final List<Long> renewed = new ArrayList<>();
 
     private RegistryChanges(ApiCall call, RegistryView view) {
@@ -33,13 +33,15 @@ public final class RegistryChanges {
         this.view = view;
     }
 
-    /// @param change compares with what is registered, and calls [#write]
+    /// Reads the registry linearizably, and passes a new set of changes to `change`.
+    ///
+    /// @param change adds the changes, and then calls [#write]
     public static void read(ApiCall call, Consumer<RegistryChanges> change) {
         call.read(
                 store -> change.accept(new RegistryChanges(call, new RegistryView(store.keys(RegistryModule.NUMBER)))));
     }
 
-    /// What is registered before the changes.
+    /// Returns the state of the registry before the changes.
     public RegistryView view() {
         return view;
     }
@@ -77,8 +79,8 @@ public final class RegistryChanges {
         }
     }
 
-    /// Registers a check that keeps its health, if it is known: an instance that registers again does
-    /// not become critical until its next check.
+    /// Registers a check, and keeps its current health and output if it already exists. Otherwise
+    /// an instance that registers again would be critical until its next check.
     public void putKeepingHealth(Check check) {
         var known = view.check(check.id());
         put(
@@ -98,10 +100,10 @@ public final class RegistryChanges {
         operations.add(new RegistryOperation.DeleteCheck(check, RegistryOperation.ANY));
     }
 
-    /// Makes all changes in one revision, or none.
+    /// Writes all changes atomically, in one revision.
     ///
-    /// @param done responds
-    /// @throws ApiException if the caller may not register what is registered already
+    /// @param done sends the response after a success
+    /// @throws ApiException if the caller lacks the permission for a skipped operation
     public void write(Runnable done) {
         if (!unchanged.isEmpty()) {
             RegistryProposer.checkPermission(call, new RegistryRequest(unchanged));

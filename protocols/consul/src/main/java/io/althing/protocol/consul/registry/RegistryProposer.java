@@ -14,10 +14,11 @@ import java.util.function.Consumer;
 public final class RegistryProposer {
     private RegistryProposer() {}
 
-    /// Executes all operations or none. Without operations nothing is written.
+    /// Executes the operations atomically. If there are none, it writes nothing and runs `done`.
     ///
-    /// @param done responds
-    /// @param refused responds, or throws the error for the client
+    /// @param done sends the response after a success
+    /// @param refused responds, or throws the error for the client, if the registry refuses an
+    ///     operation
     public static void write(
             ApiCall call, List<RegistryOperation> operations, Runnable done, Consumer<Refused> refused) {
         if (operations.isEmpty()) {
@@ -37,16 +38,17 @@ public final class RegistryProposer {
                 }));
     }
 
-    /// As before; the client gets an error that says what is missing.
+    /// Executes the operations atomically. If the registry refuses one, the client gets an error
+    /// with the reason.
     public static void write(ApiCall call, List<RegistryOperation> operations, Runnable done) {
         write(call, operations, done, refusal -> {
             throw error(refusal);
         });
     }
 
-    /// For a request that is not written because it changes nothing.
+    /// Checks that the caller may write a request, without writing it.
     ///
-    /// @throws ApiException if the caller may not write it
+    /// @throws ApiException if the caller lacks the permission
     public static void checkPermission(ApiCall call, RegistryRequest request) {
         if (!isPermitted(call, request)) {
             throw ApiException.permissionDenied();
@@ -58,7 +60,7 @@ public final class RegistryProposer {
         return authorizer.check(request.command().onBehalfOf(call.caller())) == null;
     }
 
-    /// The error for the client.
+    /// Converts a refusal of the registry into the error for the client.
     public static ApiException error(Refused refusal) {
         String name = "\"" + refusal.name() + "\"";
         return switch (refusal.reason()) {

@@ -34,14 +34,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what the caller of one request may see of the registry. Used by one thread.
+/// Reads the registry for one request, and leaves out what its caller may not see. Not thread-safe.
 public final class RegistryReader {
     private final ApiCall call;
     private final RegistryView view;
     private final String datacenter;
     private final ReadPermissions permissions;
 
-    /// Instances on one node share its JSON.
+    /// Caches the JSON of each node, which all instances on that node share.
     private final Map<String, JsonObject> nodes = new TreeMap<>();
 
     private final Map<String, List<Registered<Check>>> nodeChecks = new TreeMap<>();
@@ -50,7 +50,7 @@ public final class RegistryReader {
         this(call, view, call.datacenter());
     }
 
-    /// @param datacenter the name of the data centre that the registry is of
+    /// @param datacenter the name of the data centre to which the registry belongs
     public RegistryReader(ApiCall call, RegistryView view, String datacenter) {
         this.call = call;
         this.datacenter = datacenter;
@@ -58,8 +58,8 @@ public final class RegistryReader {
         this.permissions = call.permissions();
     }
 
-    /// Responds with a result that depends on a part of the registry, and waits for its change if the
-    /// client asks for it.
+    /// Responds with a result that is computed from one part of the registry. If the client asked
+    /// for a blocking query, this first waits until that part changes.
     public static void answer(ApiCall call, Scope scope, Function<RegistryReader, JsonElement> read) {
         var registry = call.registry();
         call.answer(new BlockingQuery(
@@ -84,7 +84,8 @@ public final class RegistryReader {
         return permissions.allows(RegistryView.serviceName(service));
     }
 
-    /// The nodes that the caller may see and that have the labels of the parameter `node-meta`.
+    /// Returns the nodes that the caller may see and that have the labels of the parameter
+    /// `node-meta`.
     public List<JsonObject> nodes() {
         var found = new ArrayList<JsonObject>();
         for (var node : view.nodes()) {
@@ -95,7 +96,8 @@ public final class RegistryReader {
         return found;
     }
 
-    /// The JSON of a node; null if there is none.
+    /// Returns the JSON of a node, or null if the node does not exist. It does not check
+    /// permissions.
     public @Nullable JsonObject node(String name) {
         JsonObject known = nodes.get(name);
         if (known == null) {
@@ -109,23 +111,25 @@ public final class RegistryReader {
         return known;
     }
 
-    /// The instances that the caller may see, that have all tags of the parameter `tag`, and whose
-    /// nodes have the labels of `node-meta`.
+    /// Returns the instances of a service that match the parameters `tag` and `node-meta`. The list
+    /// is empty if the caller may not see the service.
     public List<Registered<ServiceInstance>> instances(String service) {
         return maySeeService(service)
                 ? view.instances(service).stream().filter(this::isWanted).toList()
                 : List.of();
     }
 
-    /// As [#instances], of the services with this name in any case.
+    /// Returns instances like [#instances], but ignores the case of the service name.
     public List<Registered<ServiceInstance>> instancesInAnyCase(String service) {
         List<String> spellings = view.spellingsOfService(service);
-        // The header for what is left out must not tell whether the service exists.
+        // Check the permission even for an unknown service, so that the "filtered" header does not reveal whether
+        // it exists.
         return (spellings.isEmpty() ? List.of(service) : spellings)
                 .stream().flatMap(spelling -> instances(spelling).stream()).toList();
     }
 
-    /// Whether an instance has the tags and its node the labels that the request names.
+    /// Returns whether an instance has all tags of the parameter `tag`, and its node has all labels
+    /// of `node-meta`.
     public boolean isWanted(Registered<ServiceInstance> registered) {
         Instance instance = registered.value().definition();
         for (String tag : call.parameters("tag")) {
@@ -140,7 +144,8 @@ public final class RegistryReader {
         return node != null && hasLabels(node.value().labels());
     }
 
-    /// Whether a node has the labels of the parameter `node-meta`, each as `name:value`.
+    /// Returns whether the labels include every value of the parameter `node-meta`, which has the
+    /// form `name:value`.
     public boolean hasLabels(Map<String, String> labels) {
         for (String label : call.parameters("node-meta")) {
             String[] parts = label.split(":", 2);
@@ -151,7 +156,8 @@ public final class RegistryReader {
         return true;
     }
 
-    /// An instance as `/v1/health/service` returns it: `Node`, `Service` and `Checks`.
+    /// Returns an instance in the form of `/v1/health/service`, with the fields `Node`, `Service`
+    /// and `Checks`.
     public JsonObject entry(Registered<ServiceInstance> registered) {
         var entry = new JsonObject();
         entry.add("Node", orNull(node(registered.value().definition().id().node())));
@@ -160,14 +166,15 @@ public final class RegistryReader {
         return entry;
     }
 
-    /// The checks of an instance and of its node.
+    /// Returns the checks of an instance and of its node.
     public JsonArray checks(Registered<ServiceInstance> registered) {
         var checks = new JsonArray();
         Instance instance = registered.value().definition();
         for (var check : nodeChecks.computeIfAbsent(instance.id().node(), this::checksOfNode)) {
             var node = MemberCheck.is(check.value()) ? view.node(instance.id().node()) : null;
             if (node == null || !MemberCheck.isIgnoredBy(instance, node.value(), check.value())) {
-                // Each node has the check serfHealth, which must not make every response count as filtered.
+                // Show serfHealth without a permission check. Every node has it, so every response would be marked
+                // as filtered.
                 boolean isShown = check.value().id().name().equals(MemberCheck.NAME)
                         || maySeeNode(instance.id().node());
                 checks.add(CheckJson.of(isShown ? check : withoutDetails(check), null));
@@ -186,8 +193,8 @@ public final class RegistryReader {
         return view.checks(new InstanceId(node, ""));
     }
 
-    /// The checks of an instance without those of its node. An instance that is not
-    /// [InstanceState#UP] has one more, as Consul's clients know no states.
+    /// Returns the checks of an instance, without those of its node. An instance that is not
+    /// [InstanceState#UP] gets an extra maintenance check, because Consul has no instance states.
     public List<JsonObject> ownChecks(Registered<ServiceInstance> registered) {
         Instance instance = registered.value().definition();
         var checks = new ArrayList<JsonObject>();
@@ -198,7 +205,8 @@ public final class RegistryReader {
         return checks;
     }
 
-    /// Returns these checks, and one more for each of the instances that is not [InstanceState#UP].
+    /// Returns the given checks, plus a maintenance check for each instance that is not
+    /// [InstanceState#UP].
     public static List<Registered<Check>> withStates(
             List<Registered<Check>> checks, Stream<Registered<ServiceInstance>> instances) {
         return Stream.concat(checks.stream(), instances.flatMap(RegistryReader::stateCheck))
@@ -222,9 +230,9 @@ public final class RegistryReader {
         return Stream.of(new Registered<>(check, registered.createRevision(), registered.changeRevision()));
     }
 
-    /// The checks that the caller may see, of nodes with the labels of `node-meta`.
+    /// Returns the checks that the caller may see and whose nodes have the labels of `node-meta`.
     ///
-    /// @param health null for any
+    /// @param health the health that the checks must have, or null for any health
     public JsonArray visibleChecks(List<Registered<Check>> all, @Nullable Health health) {
         var checks = new JsonArray();
         for (var check : all) {
@@ -245,9 +253,9 @@ public final class RegistryReader {
         return checks;
     }
 
-    /// Whether the caller gets the credentials in the definition of a check. The agent that runs a check
-    /// needs them, and it may report the health. Those who may change the check get them too. Members have
-    /// them without this API.
+    /// Returns whether the caller may see the credentials in the definition of a check. They are
+    /// only shown for checks that an agent runs, because members do not need this API. The caller
+    /// must be allowed to report the check's health, as its agent is, or to delete the check.
     public static boolean showsSecrets(ApiCall call, Check check) {
         var report = new RegistryOperation.ReportHealth(check.id(), check.health(), "");
         var delete = new RegistryOperation.DeleteCheck(check.id(), RegistryOperation.ANY);
@@ -265,9 +273,10 @@ public final class RegistryReader {
         return node != null && hasLabels(node.value().labels());
     }
 
-    /// Puts what is on the node of the parameter `near` first. Distances between others are not known.
+    /// Moves the objects on the node of the parameter `near` to the front. The others keep their
+    /// order, because distances between nodes are not known.
     ///
-    /// @param path of the field that names the node
+    /// @param path the path of the field that names an object's node
     public List<JsonObject> nearestFirst(List<JsonObject> objects, String... path) {
         String near = call.parameter("near").equals("_agent") ? call.agentNode() : call.parameter("near");
         return near.isEmpty()
@@ -285,7 +294,7 @@ public final class RegistryReader {
         return value instanceof JsonPrimitive ? value.getAsString() : "";
     }
 
-    /// The worst status of checks, `maintenance` being worse than `critical`.
+    /// Returns the worst status of the checks. `maintenance` counts as worse than `critical`.
     public static String worstStatus(Iterable<? extends JsonElement> checks) {
         Health worst = Health.PASSING;
         for (JsonElement check : checks) {
@@ -300,7 +309,8 @@ public final class RegistryReader {
         return HealthText.of(worst);
     }
 
-    /// For calls that return `null` for what does not exist or what the caller may not see.
+    /// Converts a Java null into JSON null, which Consul returns for something that is missing or
+    /// hidden.
     public static JsonElement orNull(@Nullable JsonElement json) {
         return json == null ? JsonNull.INSTANCE : json;
     }

@@ -8,27 +8,28 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/// The part of the registry that a result depends on.
+/// The part of the registry that the result of a blocking query depends on.
 ///
-/// @param range changes whenever that part does
-/// @param revision the last change of that part
+/// @param range returns the keys to watch. One of them changes whenever that part changes
+/// @param revision returns the revision at which that part last changed
 public record Scope(Function<RegistryView, KeyRange> range, ToLongFunction<RegistryView> revision) {
     public static final Scope NODES = new Scope(_ -> RegistryView.changesOfNodes(), RegistryView::revisionOfNodes);
     public static final Scope SERVICES =
             new Scope(_ -> RegistryView.changesOfServices(), RegistryView::revisionOfServices);
 
-    /// All checks, and the instances, whose states appear as checks.
-    /// The range has the tables between them, too.
+    /// The scope of all checks, and of all instances, because their states appear as checks. The
+    /// watched range also covers the tables between those two.
     public static final Scope CHECKS = new Scope(
             _ -> new KeyRange(
                     InstanceChange.range().from(),
                     RegistryView.changesOfChecks().to()),
             view -> Math.max(view.revisionOfChecks(), revisionOfInstances(view)));
 
-    /// The instances of all services.
+    /// The scope of the instances of all services.
     public static final Scope INSTANCES = new Scope(_ -> InstanceChange.range(), Scope::revisionOfInstances);
 
-    /// The services with this name in any case. One that the caller may not read counts as missing.
+    /// Returns the scope of the services with this name, ignoring case. A service that the caller
+    /// may not read counts as missing.
     public static Scope service(ApiCall call, String name) {
         return new Scope(
                 view -> changesOf(view.spellingsOfService(name)),
@@ -39,7 +40,8 @@ public record Scope(Function<RegistryView, KeyRange> range, ToLongFunction<Regis
                         .orElseGet(view::revisionOfServices));
     }
 
-    /// With several spellings, which is rare, the range also has the services between them.
+    /// Returns the keys to watch for the spellings of a service. In the rare case of several
+    /// spellings, the range also covers the services that sort between them.
     private static KeyRange changesOf(List<String> spellings) {
         return spellings.isEmpty()
                 ? RegistryView.changesOfServices()
@@ -48,7 +50,7 @@ public record Scope(Function<RegistryView, KeyRange> range, ToLongFunction<Regis
                         RegistryView.changesOfService(spellings.getLast()).to());
     }
 
-    /// The node with this name in any case.
+    /// Returns the scope of the node with this name, ignoring case.
     public static Scope node(String name) {
         return new Scope(
                 view -> {

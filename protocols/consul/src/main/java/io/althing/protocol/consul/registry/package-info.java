@@ -1,4 +1,5 @@
-/// Reads and changes of the registry, as several parts of Consul's API need them.
+/// Helpers that read and change the service registry on behalf of a client. Several parts of
+/// Consul's API share them.
 @NullMarked
 package io.althing.protocol.consul.registry;
 

@@ -39,7 +39,8 @@ final class SessionCreation {
     @Limit(of = "time to live of a session")
     private static final Duration TTL_MAX = Duration.ofHours(24);
 
-    /// Lower numbers are seconds, others nanoseconds.
+    /// As in Consul, a numeric `LockDelay` below this value means seconds. Other numbers mean
+    /// nanoseconds.
     private static final int NANOS_MIN = 1_000;
 
     private SessionCreation() {}
@@ -69,7 +70,7 @@ final class SessionCreation {
     private static ConsulSession session(ApiCall call, JsonFields fields) {
         var member = call.environment().member();
         List<String> checks = new ArrayList<>(fields.texts("NodeChecks"));
-        // Its name before there were checks of services.
+        // "Checks" is the old name of "NodeChecks", from before Consul had service checks in sessions.
         fields.texts("Checks").stream().filter(check -> !checks.contains(check)).forEach(checks::add);
         if (!fields.has("NodeChecks") && !fields.has("Checks")) {
             checks.add(MemberCheck.NAME);
@@ -128,7 +129,10 @@ final class SessionCreation {
         return Duration.ofMillis(ttl.toMillis());
     }
 
-    /// @throws ApiException if the registry refused to link the lease: then there is no session
+    /// Checks the result of creating a session.
+    ///
+    /// @throws ApiException if the session was not created, for example because a check is missing
+    ///     or critical
     private static void checkCreated(CommandResult result, String node) {
         if (!(result instanceof CommandResult.Batch batch)) {
             throw new ApiException(500, "unexpected result: " + result);

@@ -7,7 +7,7 @@ import io.althing.feature.consul.state.ConsulSession;
 import io.althing.feature.consul.state.Versioned;
 import java.time.Duration;
 
-/// Sessions as clients receive them.
+/// Converts sessions into Consul's JSON.
 final class SessionJson {
     private SessionJson() {}
 
@@ -36,7 +36,8 @@ final class SessionJson {
         return json;
     }
 
-    /// As clients write it: `15s`; empty for no TTL.
+    /// Formats a TTL as clients write it, such as `15s`. Returns an empty string if there is no
+    /// TTL.
     private static String text(Duration ttl) {
         if (ttl.isZero()) {
             return "";

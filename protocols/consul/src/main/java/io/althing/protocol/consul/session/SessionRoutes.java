@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Calls for sessions.
+/// The routes that create, renew, destroy and list sessions.
 public final class SessionRoutes {
     private SessionRoutes() {}
 
@@ -33,7 +33,7 @@ public final class SessionRoutes {
                 ApiRoute.filtered("/v1/session/list", call -> list(call, _ -> true)));
     }
 
-    /// Succeeds, too, if there is no such session any more.
+    /// Destroys a session. This also succeeds if the session no longer exists.
     private static void destroy(ApiCall call) {
         find(call, session -> {
             if (session == null) {
@@ -74,7 +74,8 @@ public final class SessionRoutes {
         }
     }
 
-    /// A client that may end a session may renew it.
+    /// Throws unless the caller may renew the session. That needs the same permission as destroying
+    /// it.
     private static void checkOwner(ApiCall call, ConsulSession session) {
         var command = ConsulCommands.command(new ConsulRequest.DestroySession(session.id(), session.node()));
         if (call.environment().member().store().authorizer().check(command.onBehalfOf(call.caller())) != null) {
@@ -86,7 +87,8 @@ public final class SessionRoutes {
         return ApiException.notFound("Session id '" + call.part(0) + "' not found");
     }
 
-    /// Finds the session of the request. This member may know it already; if not, it may lag behind.
+    /// Looks up the session that the path names, and passes it to `then`, or null if it does not
+    /// exist. The read is linearizable, because this member may lag behind.
     private static void find(ApiCall call, Consumer<@Nullable Versioned<ConsulSession>> then) {
         var id = ConsulCommands.id(call.part(0));
         if (id == null) {

@@ -1,4 +1,4 @@
-/// Sessions, which hold locks.
+/// The routes of `/v1/session`. A session is the owner of locks on keys.
 @NullMarked
 package io.althing.protocol.consul.session;
 

@@ -10,8 +10,8 @@ import io.althing.protocol.consul.http.ApiCall;
 import java.time.Duration;
 import java.util.function.BiConsumer;
 
-/// The health of the members in the words of Consul's autopilot. Tools restart the next server only
-/// while `FailureTolerance` is above 0.
+/// Reports the health of the members in the format of Consul's autopilot. Tools for rolling
+/// restarts only restart the next server while `FailureTolerance` is above 0.
 final class AutopilotReports {
     private AutopilotReports() {}
 
@@ -30,7 +30,8 @@ final class AutopilotReports {
                 }));
     }
 
-    /// The limits by which [#health] judges. The cluster never removes a failed member by itself.
+    /// Responds with the thresholds that [#health] uses. `CleanupDeadServers` is false, because the
+    /// cluster never removes a failed member by itself.
     static void configuration(ApiCall call) {
         long timeoutMillis = call.environment().member().status().electionTimeoutMillis();
         var configuration = new JsonObject();

@@ -11,8 +11,8 @@ import io.althing.protocol.consul.registry.RegistryReader;
 import io.althing.protocol.consul.registry.Scope;
 import java.util.List;
 
-/// `/v1/coordinate`: all nodes of a data centre are at the same place, and the others are as far away
-/// from this one as a request to them takes.
+/// The routes of `/v1/coordinate`, which report network coordinates. All nodes of a data centre
+/// have the same coordinate. The distance to another data centre is the round-trip time to it.
 public final class CoordinateRoutes {
     private static final int DIMENSIONS = 8;
     private static final double ERROR = 1.5;

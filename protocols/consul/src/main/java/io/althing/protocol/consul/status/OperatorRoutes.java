@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// `/v1/operator`: what monitoring and deployment tools read about the cluster. It is changed with
-/// `althing ctl`.
+/// The routes of `/v1/operator`, with which monitoring and deployment tools inspect the cluster.
+/// They are read-only; `althing ctl` changes the cluster.
 public final class OperatorRoutes {
     private static final List<String> KINDS =
             List.of("api-gateway", "connect-proxy", "ingress-gateway", "mesh-gateway", "terminating-gateway");

@@ -11,7 +11,7 @@ import io.althing.protocol.consul.http.ApiRoute;
 import java.net.URI;
 import java.util.List;
 
-/// The leader and its peers.
+/// The routes of `/v1/status`, which return the addresses of the leader and of the voting members.
 public final class StatusRoutes {
     private StatusRoutes() {}
 
@@ -21,7 +21,8 @@ public final class StatusRoutes {
                 ApiRoute.ofPublic("/v1/status/peers", StatusRoutes::peers));
     }
 
-    /// Clients use a server as soon as it names a leader, so it needs its node before.
+    /// Responds with the leader's address. It reports no leader until this member's node is
+    /// registered, because clients start using a server as soon as it names a leader.
     private static void leader(ApiCall call) {
         Member member = call.environment().member();
         long leader = member.status().leaderId();
@@ -44,7 +45,8 @@ public final class StatusRoutes {
         call.respond(peers);
     }
 
-    /// Host and port for other members.
+    /// Returns the host and port at which other members reach this member, or an empty string if it
+    /// has no peer URL.
     static String address(MemberView member) {
         return member.peerUrls().isEmpty()
                 ? ""

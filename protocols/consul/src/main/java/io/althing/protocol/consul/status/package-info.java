@@ -1,4 +1,4 @@
-/// Calls about the cluster: its leader, its members and its configuration.
+/// The routes that describe the cluster: its leader, its members and its configuration.
 @NullMarked
 package io.althing.protocol.consul.status;
 
