@@ -31,7 +31,7 @@ final class NacosProtocol implements Protocol {
     private final GrpcServices services;
     private final HttpApi http;
 
-    /// @param organisation whose configuration the clients use
+    /// @param organisation the organisation whose configuration Nacos' clients use
     NacosProtocol(ProtocolContext context, String organisation) {
         InstantSource clock = context.member().majorityClock();
         this.requestBytesMax = context.options().requestBytesMax();

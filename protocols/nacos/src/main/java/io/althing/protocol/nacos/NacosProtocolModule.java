@@ -10,7 +10,7 @@ import io.althing.platform.settings.ProtocolSetting;
 import io.althing.platform.settings.ProtocolSettings;
 import java.util.List;
 
-/// The name and the settings of the protocol.
+/// Declares the name, the settings and the ports of the Nacos protocol, and starts it.
 public final class NacosProtocolModule implements ProtocolModule {
     static final ProtocolSetting<List<ListenUrl>> LISTEN_URLS =
             ProtocolSetting.tcp("listen-urls", 8848, "where Nacos' clients log in, and scripts connect with HTTP");

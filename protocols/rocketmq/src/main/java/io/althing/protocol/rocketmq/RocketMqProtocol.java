@@ -35,7 +35,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Serves the gRPC clients of RocketMQ 5, and the classic ones.
+/// Serves both the gRPC clients of RocketMQ 5 and the classic clients.
 final class RocketMqProtocol implements Protocol {
     private static final long CHECKS_MILLIS = 1_000;
 

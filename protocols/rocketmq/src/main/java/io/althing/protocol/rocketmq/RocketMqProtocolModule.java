@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The name and the settings of the protocol.
+/// Declares the name, the settings and the ports of the RocketMQ protocol, and starts it.
 public final class RocketMqProtocolModule implements ProtocolModule {
     private static final String ADDRESS = "([\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}";
 

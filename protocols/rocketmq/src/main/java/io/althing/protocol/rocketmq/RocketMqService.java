@@ -57,7 +57,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 
-/// The calls of RocketMQ's clients. Results are in the responses: gRPC's own status is always OK.
+/// Implements the gRPC service of RocketMQ 5 by passing each call to its handler. Errors are
+/// reported in the `status` field of the response, and gRPC's own status is always OK.
 final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBase {
     private final RocketMqAuthenticator authenticator;
     private final ClientSessions sessions;
@@ -95,11 +96,13 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
         return requests.sum();
     }
 
-    /// @param empty gets the status if the request fails
+    /// Authenticates a unary call, runs its handler, and sends the response.
+    ///
+    /// @param empty an empty response, which carries the error status if the request fails
     private <Q, R extends Message> void respond(
             Q request, StreamObserver<R> call, BiFunction<ClientCall, Q, CompletableFuture<R>> response, R empty) {
         requests.increment();
-        // Without a handler, a response to a client that has just left would throw.
+        // Without a cancel handler, responding to a client that has just disconnected would throw.
         ((ServerCallStreamObserver<R>) call).setOnCancelHandler(() -> {});
         CompletableFuture<R> result;
         try {
@@ -114,7 +117,8 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
                 }));
     }
 
-    /// All responses have this field.
+    /// Returns a copy of the response with its `status` field set. Every response type has this
+    /// field.
     @SuppressWarnings("unchecked") // the builder makes messages of the same type
     private static <R extends Message> R withStatus(R response, Status status) {
         var field = response.getDescriptorForType().findFieldByName("status");
@@ -206,7 +210,8 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
         throw new StatusException(Code.UNSUPPORTED, "there are no lite topics");
     }
 
-    /// Clients send their settings again if they are not known.
+    /// Answers a heartbeat. An unknown client gets an error, which makes it send its settings
+    /// again.
     private CompletableFuture<HeartbeatResponse> heartbeat(ClientCall client, HeartbeatRequest request) {
         if (sessions.find(client) == null) {
             throw new StatusException(Code.UNRECOGNIZED_CLIENT_TYPE, "the client has not sent its settings");

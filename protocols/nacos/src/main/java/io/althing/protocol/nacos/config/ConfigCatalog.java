@@ -24,37 +24,42 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Lists files, their histories and tenants in Nacos' terms. Lists leave out what the caller may not
-/// read, and secrets stay encrypted.
+/// Lists configuration files, their histories and tenants in Nacos' terms. A tenant is a Nacos
+/// namespace. The lists omit files that the caller may not read, and secrets stay encrypted.
 public record ConfigCatalog(NacosConfigs configs) {
     @Limit(of = "files of one page or export, as JSON", unit = Limit.Unit.BYTES)
     private static final int JSON_BYTES_MAX = 16 << 20;
 
-    /// A tenant is described by a file of this group. Nacos has no groups with `@`.
+    /// The reserved group of the file that stores the name and description of a tenant. It cannot
+    /// collide with a real group, because Nacos allows no `@` in groups.
     private static final String OF_TENANTS = "@nacos";
 
     private static final String DESCRIPTION = "description";
 
-    /// A part of a list.
+    /// One page of a list.
     ///
-    /// @param total of all parts
+    /// @param total the number of items on all pages together
     public record Part<T>(int total, List<T> items) {}
 
-    /// An entry of the history, as Nacos keeps it.
+    /// An entry in the history of a file, in the form that Nacos uses.
     ///
-    /// @param operation `I` for a new file, `U` for a changed one, `D` for a removed one
-    /// @param file the one that was replaced or removed; for `I` the new one
+    /// @param operation `I` if the file was created, `U` if it was changed, `D` if it was removed
+    /// @param file the content before the change; for `I`, the new content
     public record Change(Release release, String operation, NamespaceFile file) {}
 
-    /// @param id empty for the public one
+    /// A Nacos namespace, with the number of files in it.
+    ///
+    /// @param id the id of the tenant; empty for the public tenant
     public record Tenant(String id, String name, String description, int files) {}
 
-    /// Returns the number by which Nacos' API names a file. JavaScript can represent it.
+    /// Returns the numeric id of a file in Nacos' API. The id is a 52-bit hash of the path, so that
+    /// JavaScript can represent it exactly.
     public static String id(NamespaceId file) {
         return Long.toString(Long.parseLong(NacosConfigFile.md5(file.path()).substring(0, 13), 16));
     }
 
-    /// Returns current releases, in the order of their groups and names.
+    /// Returns one page of the current releases of the files that match the filter, sorted by group
+    /// and name.
     public CompletableFuture<Part<Release>> search(Caller caller, FileFilter filter, long skipped, int limit) {
         return configs.access().list(caller, reader -> {
             List<NamespaceId> found = readable(reader, caller)
@@ -73,7 +78,7 @@ public record ConfigCatalog(NacosConfigs configs) {
         return filter.matches(file);
     }
 
-    /// Returns the files that have a history, also those that were removed.
+    /// Returns the files of a tenant that have a history, including removed files.
     public CompletableFuture<List<NamespaceId>> known(Caller caller, String tenant) {
         return configs.access()
                 .list(
@@ -109,7 +114,7 @@ public record ConfigCatalog(NacosConfigs configs) {
         long bytes = 0;
         for (var each = items.iterator(); each.hasNext(); ) {
             all.add(each.next());
-            // A character takes up to six bytes.
+            // Measure the encoded text, because one character can take up to six bytes in JSON.
             bytes += Messages.json(file.apply(all.getLast()).text()).length;
             if (bytes > JSON_BYTES_MAX) {
                 throw new IllegalArgumentException("these files have more than " + JSON_BYTES_MAX
@@ -119,19 +124,20 @@ public record ConfigCatalog(NacosConfigs configs) {
         return all;
     }
 
-    /// Fails with `NOT_FOUND` if there is no such file.
+    /// Returns the current release of a file. The future fails with `NOT_FOUND` if there is no such
+    /// file.
     public CompletableFuture<Release> describe(Caller caller, NamespaceId id) {
         return configs.access().query(caller, ConfigPermission.RELEASES, id, reader -> current(reader, id));
     }
 
-    /// Returns the changes for all clients, the newest first.
+    /// Returns one page of the history of a file, newest change first. Canary releases are omitted.
     ///
-    /// @param revision only the change with this one; 0 for all
+    /// @param revision the revision of the only change to return, or 0 to return all changes
     public CompletableFuture<Part<Change>> history(
             Caller caller, NamespaceId id, long revision, long skipped, int limit) {
         return configs.access().query(caller, ConfigPermission.RELEASES, id, reader -> {
             List<Long> revisions = new ArrayList<>();
-            // One at a time, as files can be long.
+            // Read one release at a time, because files can be large.
             for (Release each = before(reader, id, Long.MAX_VALUE);
                     each != null;
                     each = before(reader, id, each.revision())) {
@@ -162,7 +168,7 @@ public record ConfigCatalog(NacosConfigs configs) {
         return new Change(release, operation, earlier == null || isNew ? release.file() : earlier.file());
     }
 
-    /// Returns the tenants that were created or have files, by id.
+    /// Returns the tenants that were created explicitly or that have files, sorted by id.
     public CompletableFuture<SortedMap<String, Tenant>> tenants(Caller caller) {
         return configs.access().list(caller, reader -> {
             Map<String, Integer> counts = new TreeMap<>();
@@ -186,14 +192,16 @@ public record ConfigCatalog(NacosConfigs configs) {
         });
     }
 
-    /// @param isNew whether the tenant must not have a name yet
+    /// Stores the display name and the description of a tenant.
+    ///
+    /// @param isNew if true, the write fails when the tenant already has a name
     public CompletableFuture<?> nameTenant(Caller caller, String id, String name, String description, boolean isNew) {
         var file = new NamespaceFile(FileFormat.TEXT, name, new TreeMap<>(Map.of(DESCRIPTION, description)));
         return configs.access()
                 .write(caller, "", new ConfigOperation.Publish(ofTenant(id), file, isNew ? 0 : ConfigOperation.ANY, 0));
     }
 
-    /// Removes the name of a tenant. As in Nacos, its files stay.
+    /// Removes the name and description of a tenant. As in Nacos, the files of the tenant are kept.
     public CompletableFuture<?> removeTenant(Caller caller, String id) {
         return configs.remove(caller, ofTenant(id), "", "");
     }

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/// Tells clients of changes of the files that they listen to. A client that is told compares the
-/// MD5 sums by listening once more, and then reads the file.
+/// Notifies gRPC clients when files that they listen to change. A notified client sends its listen
+/// request again to compare the MD5 sums, and then reads the file.
 final class ConfigListeners {
     private final NacosConfigs configs;
     private final Executor executor;
@@ -28,11 +28,14 @@ final class ConfigListeners {
         this.executor = executor;
     }
 
-    /// @param client who listens
-    /// @return the files that the client has in another version
+    /// Subscribes the client to the files of the request, or unsubscribes it.
+    ///
+    /// @param client the identity of the listening client, which decides which canary release it
+    ///     gets
+    /// @return a response that lists the files whose MD5 sum differs from the client's
     CompletableFuture<ConfigChangeBatchListenResponse> listen(
             Call<ConfigBatchListenRequest> call, ConfigClient client) {
-        // Each file is read for it.
+        // Check the limit first, because each listed file costs a read.
         if (call.request().getConfigListenContexts().size() > Subscriptions.MAX) {
             throw Subscriptions.tooMany();
         }
@@ -54,8 +57,9 @@ final class ConfigListeners {
         return result;
     }
 
-    /// Whether the client has another version of a file, which it follows from now on. If it may
-    /// not read the file, it still hears of its others.
+    /// Subscribes the client to a file, and returns whether the client's version differs from the
+    /// current version. If the client may not read the file, the result is false instead of an
+    /// error, so that the client still learns of changes to its other files.
     private CompletableFuture<Boolean> isChanged(
             Call<ConfigBatchListenRequest> call, ConfigClient client, NamespaceId namespace, ConfigListenContext file) {
         String known = Objects.requireNonNullElse(file.getMd5(), "");
@@ -80,7 +84,8 @@ final class ConfigListeners {
                     executor,
                     () -> ConfigChangeNotifyRequest.build(file.getDataId(), file.getGroup(), file.getTenant()));
             long known = found.map(NacosConfigFile::revision).orElse(0L);
-            // A client that is told listens again, and follows the file then if it still may.
+            // When the subscription ends, notify the client. It then listens again, which subscribes it anew if it
+            // still has the permission.
             Runnable onEnd = () -> {
                 subscriptions.remove(connection, namespace);
                 notifier.changed();

@@ -18,16 +18,18 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Lets clients with HTTP wait until one of their files has another MD5 sum.
+/// Implements long polling for HTTP clients: a request waits until the MD5 sum of one of its files
+/// changes.
 public final class ConfigPolls {
     private final ProtocolContext context;
     private final NacosConfigs configs;
     private final WaitingCallMetrics metrics = new WaitingCallMetrics();
 
-    /// A file as a client has it.
+    /// The version of a file that a client currently has.
     ///
-    /// @param name stands for it in the response
-    /// @param md5 empty if the client knows that there is no such file
+    /// @param name the text that identifies the file in the response
+    /// @param md5 the MD5 sum of the client's version; empty if the client believes that the file
+    ///     does not exist
     public record Known(String name, NamespaceId id, String md5) {}
 
     private record Compared(Known file, boolean isChanged, long revision) {}
@@ -38,11 +40,14 @@ public final class ConfigPolls {
         context.waitingCalls().register("nacos_listener", metrics);
     }
 
-    /// A client still hears of its other files if it may not read one of them.
+    /// Waits until one of the files differs from the client's version, or until the time is up.
+    /// Files that the caller may not read are skipped, so that the client still learns of changes
+    /// to the other files.
     ///
-    /// @param waitMillis 0 to respond at once
-    /// @param response receives the names of the changed files; none after the wait
-    /// @return cancel it if the client disconnects
+    /// @param waitMillis the longest time to wait; 0 to respond at once
+    /// @param response builds the response from the names of the changed files. The list is empty
+    ///     if nothing has changed in time
+    /// @return the response. Cancel this future if the client disconnects
     public <T> CompletableFuture<T> await(
             Caller caller,
             ConfigClient client,
@@ -62,12 +67,14 @@ public final class ConfigPolls {
         WaitingCall<List<String>> call = context.waitingCalls().of(observer(result, response), metrics, () -> {});
         Background.logFailure(result.whenComplete((_, _) -> call.cancel()));
         List<CompletableFuture<Compared>> reads = new ArrayList<>();
-        // One read confirms that this member is up to date. The others need no message to the leader.
+        // The first read confirms that this member is up to date. The other reads are local and need no message to
+        // the leader.
         var first = compare(caller, client, readable.getFirst(), true);
         var last = first;
         reads.add(first);
         for (Known file : readable.subList(1, readable.size())) {
-            // The reads end when the client disconnects, because nothing counts their memory from then on.
+            // Stop reading when the client disconnects, because no budget accounts for the memory of the reads
+            // after that.
             last = last.thenComposeAsync(
                     _ -> result.isDone()
                             ? CompletableFuture.failedFuture(
@@ -104,7 +111,9 @@ public final class ConfigPolls {
                         found.map(NacosConfigFile::revision).orElse(0L)));
     }
 
-    /// A change may leave the file of this client as it is, as a beta release for others does.
+    /// Subscribes to all files, and returns an action that unsubscribes. Each change is compared
+    /// again before the call completes, because it may not affect this client. A beta release for
+    /// other clients is an example.
     private Runnable subscribe(Caller caller, ConfigClient client, List<Compared> all, WaitingCall<List<String>> call) {
         List<Subscription> subscriptions = new ArrayList<>();
         for (Compared each : all) {

@@ -22,9 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Requests of Nacos' `ConfigService`.
+/// Handles the gRPC requests of Nacos' `ConfigService`: query, publish, remove and listen.
 public final class ConfigRequests {
-    /// The header with the tag of a client, and the label of its connection.
+    /// The name of the request header, and of the connection label, that carries the tag of a
+    /// client.
     public static final String TAG_HEADER = "Vipserver-Tag";
 
     private static final String APP_LABEL = "AppName";
@@ -34,7 +35,7 @@ public final class ConfigRequests {
     private final NacosConfigs configs;
     private final ConfigListeners listeners;
 
-    /// @param executor runs callbacks, which do not block
+    /// @param executor runs the callbacks that notify clients. These callbacks do not block
     public ConfigRequests(NacosConfigs configs, Executor executor) {
         this.configs = configs;
         this.listeners = new ConfigListeners(configs, executor);
@@ -54,13 +55,13 @@ public final class ConfigRequests {
                         call -> listeners.listen(call, client(call, null))));
     }
 
-    /// How many files clients listen to.
+    /// Returns the number of subscriptions to files, summed over all connections.
     public int listenerCount() {
         return listeners.count();
     }
 
-    /// The client as it describes itself. Its labels are its tag, and `name=value` for each of the
-    /// labels that its settings name.
+    /// Builds the identity of the client from what it reports about itself. Its labels are its tag,
+    /// and `name=value` for each label that is configured in the client.
     private static ConfigClient client(Call<? extends Request> call, @Nullable String requestedTag) {
         Connection.Description client = call.connection().description();
         var labels = new TreeSet<String>();
@@ -93,7 +94,7 @@ public final class ConfigRequests {
                                 ConfigQueryResponse.CONFIG_NOT_FOUND, "config data not exist")));
     }
 
-    /// A file in the form of Nacos' API.
+    /// Converts a file into the response to a query.
     public static ConfigQueryResponse response(NacosConfigFile file) {
         var response = ConfigQueryResponse.buildSuccessResponse(file.text());
         response.setMd5(file.md5());

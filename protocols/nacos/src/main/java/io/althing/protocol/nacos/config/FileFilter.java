@@ -6,12 +6,12 @@ import io.althing.store.data.Limit;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Which files of a tenant a search finds. Empty parts match all files.
+/// The conditions of a search for the files of a tenant. An empty condition matches all files.
 ///
-/// @param isBlurred whether `*` in `tenant`, `group` and `dataId` stands for any text
-/// @param content a part of the text, in which `*` stands for any text
-/// @param types such as `yaml`
-/// @param ids see [ConfigCatalog#id]
+/// @param isBlurred whether `*` in `tenant`, `group` and `dataId` is a wildcard for any text
+/// @param content text that the file must contain; `*` is a wildcard for any text
+/// @param types the accepted file types, such as `yaml`
+/// @param ids the accepted numeric ids, as [ConfigCatalog#id] returns them
 public record FileFilter(
         String tenant,
         boolean isBlurred,
@@ -21,7 +21,7 @@ public record FileFilter(
         String content,
         Set<String> types,
         Set<String> ids) {
-    /// Bounds the time to search a text.
+    /// Limits the length of a pattern, which bounds the time that matching a text takes.
     @Limit(of = "pattern of a search", unit = Limit.Unit.CHARACTERS)
     private static final int PATTERN_LENGTH_MAX = 256;
 

@@ -11,14 +11,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A file as Nacos' clients get it.
+/// A configuration file in the form that Nacos' clients receive.
 ///
-/// @param md5 of the text in UTF-8, in hexadecimal digits: clients compare it with that of theirs
-/// @param type such as `yaml`
-/// @param dataKey with which the client decrypts the text; empty for none
-/// @param lastModified in milliseconds since 1970
-/// @param isBeta whether only some clients get it
-/// @param revision only grows
+/// @param md5 the hexadecimal MD5 sum of the UTF-8 text. Clients compare it with the sum of their
+///     own copy
+/// @param type the file type, such as `yaml`
+/// @param dataKey the key with which the client decrypts the text; empty if the client did not
+///     encrypt it
+/// @param lastModified the time of the release, in milliseconds since 1970
+/// @param isBeta whether this is a canary release, which only some clients receive
+/// @param revision the revision of this version of the file; it never decreases
 public record NacosConfigFile(
         String text, String md5, String type, String dataKey, long lastModified, boolean isBeta, long revision) {
     static NacosConfigFile of(EffectiveConfig config) {
@@ -33,12 +35,13 @@ public record NacosConfigFile(
                 config.revision());
     }
 
-    /// Returns the type that Nacos' clients are told.
+    /// Returns the file type to report to Nacos' clients: the type that the publisher gave, or else
+    /// the name of the format.
     public static String type(NamespaceFile file) {
         return file.labels().getOrDefault(Publication.TYPE, file.format().name().toLowerCase(Locale.ROOT));
     }
 
-    /// Returns what lists have of a file, by the names of Nacos' API.
+    /// Returns the fields that describe a file in lists, keyed by their names in Nacos' API.
     public static Map<String, String> fields(NamespaceFile file) {
         return new TreeMap<>(Map.of(
                 "content", file.text(),

@@ -26,18 +26,20 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The configuration in Nacos' terms, for its gRPC and its HTTP API. No method blocks; futures fail
-/// with a [RequestException].
+/// Reads and writes configuration in Nacos' terms, for both the gRPC and the HTTP API. No method
+/// blocks. The returned futures fail with a [RequestException].
 public final class NacosConfigs {
     public static final String PUBLIC_TENANT = "public";
 
-    /// The environment of the tenant `default`, which in Nacos is a tenant like any other: the
-    /// environment `default` is that of the public tenant. Nacos has no tenants with `@`.
+    /// The environment that stores the tenant named `default`. In Nacos that is an ordinary tenant,
+    /// but here the environment `default` already stores the public tenant. The name cannot
+    /// collide, because Nacos allows no `@` in tenants.
     private static final String OF_DEFAULT_TENANT = "@" + NamespaceId.DEFAULT;
 
     private static final String DEFAULT_GROUP = "DEFAULT_GROUP";
 
-    /// The name of the canary of a beta release; a release for a tag has the tag behind [#TAG].
+    /// The name of the canary that stores a beta release. The canary of a release for a tag is
+    /// named [#TAG] followed by the tag.
     private static final String BETA = "beta";
 
     private static final String TAG = "tag-";
@@ -46,15 +48,17 @@ public final class NacosConfigs {
     private final SentReleases sent;
     private final String organisation;
 
-    /// @param organisation the one whose namespaces Nacos' clients use
+    /// @param organisation the organisation whose namespaces Nacos' clients use
     public NacosConfigs(ConfigAccess access, SentReleases sent, String organisation) {
         this.access = access;
         this.sent = sent;
         this.organisation = organisation;
     }
 
-    /// @param tenant Nacos' namespace; null, empty or `public` for the public one
-    /// @param group null or empty for the default group
+    /// Returns the namespace of the configuration feature that stores a Nacos file.
+    ///
+    /// @param tenant the Nacos namespace; null, empty or `public` for the public namespace
+    /// @param group the Nacos group; null or empty for the default group
     /// @throws IllegalArgumentException if a name is not valid, such as an empty `dataId`
     public NamespaceId namespace(@Nullable String tenant, @Nullable String group, @Nullable String dataId) {
         return NamespaceId.checked(
@@ -77,7 +81,7 @@ public final class NacosConfigs {
         };
     }
 
-    /// Returns the tenant of a file; empty for the public one.
+    /// Returns the tenant of a file, or an empty string for the public tenant.
     public static String tenant(NamespaceId file) {
         return switch (file.environment()) {
             case NamespaceId.DEFAULT -> "";
@@ -102,7 +106,8 @@ public final class NacosConfigs {
         access.requireWatch(caller);
     }
 
-    /// Throws what [#publish] would fail with for the lack of a permission, or for the form of the file.
+    /// Checks, without writing, that the caller may publish the file and that the file is
+    /// well-formed. Throws the error that [#publish] would fail with otherwise.
     public void check(Caller caller, NamespaceId namespace, Publication publication) {
         access.requireRelease(caller, namespace);
         try {
@@ -112,18 +117,19 @@ public final class NacosConfigs {
         }
     }
 
-    /// Reads a file from the state of this member, after a [#find] has brought that up to date.
+    /// Reads a file from this member's local state. Call [#find] first, which brings that state up
+    /// to date.
     CompletableFuture<Optional<NacosConfigFile>> findHere(Caller caller, NamespaceId namespace, ConfigClient client) {
         return access.readChanged(caller, namespace, client)
                 .thenApply(config -> Optional.of(NacosConfigFile.of(config)))
                 .exceptionally(error -> valueIfMissing(error, Optional.empty()));
     }
 
-    /// Reads a file, and notes that the client has it.
+    /// Reads a file, and records that this release was sent to the client.
     ///
-    /// @param tag that the request names. As in Nacos, the file for all clients is then no result;
-    ///     empty for none
-    /// @return empty if there is no such file
+    /// @param tag the tag that the request asks for, or empty. As in Nacos, a request with a tag
+    ///     does not fall back to the file for all clients
+    /// @return the file, or empty if there is no such file
     public CompletableFuture<Optional<NacosConfigFile>> find(
             Caller caller, NamespaceId namespace, ConfigClient client, String tag) {
         return access.read(caller, namespace, client, 0)
@@ -141,7 +147,7 @@ public final class NacosConfigs {
         return valueIf(ErrorKind.NOT_FOUND, error, value);
     }
 
-    /// Returns the value for an error of this kind, and throws others again.
+    /// Returns `value` if the error is of the given kind, and rethrows any other error.
     static <T> T valueIf(ErrorKind code, Throwable error, T value) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         if (cause instanceof RequestException refusal && refusal.kind() == code) {
@@ -182,7 +188,8 @@ public final class NacosConfigs {
                 .thenAccept(_ -> {});
     }
 
-    /// As in Nacos, a file keeps its application unless the client names another.
+    /// Returns the file with the application label of the current release, unless the client has
+    /// named an application. Nacos keeps the application in the same way.
     private CompletableFuture<NamespaceFile> withApp(Caller caller, NamespaceId namespace, NamespaceFile file) {
         if (file.labels().containsKey(Publication.APP)) {
             return CompletableFuture.completedFuture(file);
@@ -205,8 +212,9 @@ public final class NacosConfigs {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /// The current release, if its file has this MD5 sum; 0 if there is no file, as a client may
-    /// then publish the first one.
+    /// Returns the revision of the current release, and fails if its file does not have the given
+    /// MD5 sum. Returns 0 if the namespace has no file of its own, because a client may then
+    /// publish the first version.
     private CompletableFuture<Long> releaseWithMd5(Caller caller, NamespaceId namespace, String md5) {
         return access.read(caller, namespace, ConfigClient.NONE, 0)
                 .thenApply(config -> {
@@ -220,9 +228,10 @@ public final class NacosConfigs {
                 .exceptionally(error -> valueIfMissing(error, 0L));
     }
 
-    /// Removes a file, or what only clients with a tag get. Does nothing if there is none.
+    /// Removes a file, or only its variant for a tag. Does nothing if that file or variant does not
+    /// exist.
     ///
-    /// @param tag empty for the file of all other clients
+    /// @param tag the tag whose variant is removed; empty to remove the main file
     public CompletableFuture<Void> remove(Caller caller, NamespaceId namespace, String tag, String reason) {
         ConfigOperation operation = tag.isBlank()
                 ? new ConfigOperation.Remove(namespace, ConfigOperation.ANY)
@@ -232,9 +241,10 @@ public final class NacosConfigs {
                 .thenAccept(_ -> {});
     }
 
-    /// The beta release. Secrets in it stay encrypted.
+    /// The beta release of a file, which only selected clients receive. Secrets in the text stay
+    /// encrypted.
     ///
-    /// @param ips which clients get it
+    /// @param ips the addresses of the clients that receive the beta release
     public record BetaRelease(String text, SortedSet<String> ips) {}
 
     /// Returns the beta release; empty if there is none.
@@ -257,7 +267,7 @@ public final class NacosConfigs {
                 .thenAccept(_ -> {});
     }
 
-    /// Calls back with each change that may concern a client, as [ConfigAccess#subscribe] does.
+    /// Subscribes to the changes of a file that may affect a client. See [ConfigAccess#subscribe].
     Subscription subscribe(
             Caller caller,
             NamespaceId namespace,

@@ -7,15 +7,16 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A file that a client publishes. Texts may be empty.
+/// A client's request to publish a file. Optional strings are empty if they are absent.
 ///
-/// @param type as the client names it, such as `yaml`
-/// @param app the name of the program that publishes it
-/// @param dataKey for a text that the client has encrypted
-/// @param betaIps only clients with these addresses get it, separated by commas
-/// @param tag only clients with this tag get it
-/// @param casMd5 published only if the text has this MD5 sum until then
-/// @param reason for people
+/// @param type the file type that the client has given, such as `yaml`
+/// @param app the name of the application that publishes the file
+/// @param dataKey the data key, if the client has encrypted the text
+/// @param betaIps comma-separated addresses. If set, only clients with these addresses receive the
+///     file
+/// @param tag if set, only clients with this tag receive the file
+/// @param casMd5 if set, the file is published only if its current text has this MD5 sum
+/// @param reason a description of the change for human readers
 public record Publication(
         String text,
         String type,
@@ -25,14 +26,16 @@ public record Publication(
         String tag,
         String casMd5,
         String reason) {
-    // Labels of the file.
+    // The names of the labels that are stored with the file.
     static final String TYPE = "type";
     static final String DATA_KEY = "encryptedDataKey";
     public static final String APP = "appName";
 
     private static final String NO_TYPE = "text";
 
-    /// @throws IllegalArgumentException if the text is empty
+    /// Converts this publication into the file to store.
+    ///
+    /// @throws IllegalArgumentException if the text is empty or the type is not valid
     NamespaceFile file(String dataId) {
         if (text.isBlank()) {
             throw new IllegalArgumentException("the content is empty: remove the configuration instead");
@@ -48,16 +51,18 @@ public record Publication(
         return new NamespaceFile(format(dataId), text, labels);
     }
 
-    /// Clients that give no type send `text`. For others than Nacos' clients the format matters, so
-    /// the end of the name decides then.
+    /// Chooses the format of the stored file, which matters to clients of other protocols. Nacos'
+    /// clients send the type `text` if none is set, so in that case the extension of the `dataId`
+    /// decides.
     private FileFormat format(String dataId) {
         FileFormat given = formatOf(type);
         FileFormat format = given == FileFormat.TEXT ? formatOf(dataId.substring(dataId.lastIndexOf('.') + 1)) : given;
         return format == FileFormat.PROPERTIES && !hasItems() ? FileFormat.TEXT : format;
     }
 
-    /// Nacos stores any text as properties, and its clients in other languages have other rules for
-    /// backslashes. A text that Java cannot read has no items for the other protocols.
+    /// Returns whether the text can be parsed as Java properties. Nacos accepts any text as
+    /// properties, and its clients in other languages treat backslashes differently. A text that
+    /// cannot be parsed is stored as plain text, so other protocols see no items in it.
     private boolean hasItems() {
         try {
             PropertiesText.parse(text);

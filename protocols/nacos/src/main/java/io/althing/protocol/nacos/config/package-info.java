@@ -1,4 +1,4 @@
-/// Configuration, as Nacos' clients read, change and follow it.
+/// Lets Nacos' clients read, publish and listen to configuration files.
 @NullMarked
 package io.althing.protocol.nacos.config;
 

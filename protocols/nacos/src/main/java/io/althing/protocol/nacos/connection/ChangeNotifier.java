@@ -6,10 +6,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/// Tells a client that something has changed, with one request at a time: however many changes
-/// follow until the client responds, they need only one more request.
+/// Notifies a client of changes, with at most one notification in flight. All changes that happen
+/// before the client acknowledges a notification are merged into one further notification.
 ///
-/// Its lock guards the two flags.
+/// Thread-safe: the object's lock guards the two flags.
 public final class ChangeNotifier {
     private final Connection connection;
     private final Executor executor;
@@ -21,15 +21,15 @@ public final class ChangeNotifier {
     @GuardedBy("this")
     private boolean isUnderWay;
 
-    /// @param executor runs `request`
-    /// @param request makes the request, with the latest state
+    /// @param executor the executor on which notifications are built and sent
+    /// @param request builds a notification from the latest state
     public ChangeNotifier(Connection connection, Executor executor, Supplier<ServerRequest> request) {
         this.connection = connection;
         this.executor = executor;
         this.request = request;
     }
 
-    /// Any thread; does not block.
+    /// Schedules a notification. Any thread may call this method, and it does not block.
     public void changed() {
         synchronized (this) {
             isDue = true;
@@ -45,7 +45,7 @@ public final class ChangeNotifier {
         try {
             executor.execute(this::send);
         } catch (RejectedExecutionException _) {
-            // The member stops.
+            // The member is stopping.
         }
     }
 
@@ -56,7 +56,7 @@ public final class ChangeNotifier {
         try {
             connection.send(request.get(), this::acknowledged);
         } catch (RuntimeException e) {
-            // The client must not miss a change.
+            // The client must not miss a change, so force it to reconnect.
             connection.reset();
             throw e;
         }

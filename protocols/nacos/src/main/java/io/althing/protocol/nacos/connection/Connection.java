@@ -18,12 +18,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A TCP connection of a client. Registrations and subscriptions belong to it: the client repeats
-/// them on its next connection. Any thread.
+/// The TCP connection of a gRPC client. Registrations and subscriptions belong to the connection,
+/// and the client repeats them after it reconnects.
 ///
-/// Its lock guards the fields that change, and the stream, which takes one message at a time.
+/// Thread-safe: the object's lock guards the mutable fields and the stream, which accepts only one
+/// message at a time.
 public final class Connection {
-    /// A client that takes longer is stuck, or has lost the request: it connects again.
+    /// The time that a client has to acknowledge a push. A client that takes longer is stuck or has
+    /// lost the push, so it is made to reconnect.
     @Limit(of = "time to acknowledge a push", unit = Limit.Unit.SECONDS, beyond = "the connection is closed")
     private static final long ACKNOWLEDGE_SECONDS_MAX = 30;
 
@@ -34,11 +36,12 @@ public final class Connection {
     @GuardedBy("this")
     private final List<Runnable> atEnd = new ArrayList<>();
 
-    /// Requests of the server without a response yet, by id.
+    /// The requests that the server has pushed and the client has not acknowledged yet, by request
+    /// id.
     @GuardedBy("this")
     private final Map<String, Push> pushes = new HashMap<>();
 
-    /// Whether the client has connected after the member began to stop.
+    /// Whether the client connected after the member had begun to stop.
     volatile boolean isTooLate;
 
     @GuardedBy("this")
@@ -55,9 +58,9 @@ public final class Connection {
 
     private volatile long heardNanos = System.nanoTime();
 
-    /// What a client says of itself.
+    /// What a client reports about itself when it sets up the connection.
     ///
-    /// @param ip the address that it has in its own network
+    /// @param ip the client's address in its own network
     public record Description(String ip, Map<String, String> labels) {
         static final Description NONE = new Description("", Map.of());
 
@@ -68,7 +71,7 @@ public final class Connection {
 
     private record Push(Runnable acknowledged, Future<?> timeout) {}
 
-    /// @param certificateUser the user that the client's certificate names; empty for none
+    /// @param certificateUser the user named in the client's certificate; empty if there is none
     Connection(String id, String certificateUser, ScheduledExecutorService timers) {
         this.id = id;
         this.certificateUser = certificateUser;
@@ -87,7 +90,8 @@ public final class Connection {
         return description;
     }
 
-    /// Whether the server can send requests to the client. Before that the client may send none.
+    /// Returns whether the connection is set up and has not ended, so that the server can push
+    /// requests. The client's own requests are refused until then.
     synchronized boolean isOpen() {
         return stream != null && !isOver;
     }
@@ -105,7 +109,8 @@ public final class Connection {
         }
     }
 
-    /// Sends a request. If the client does not respond for 30 s, the connection ends.
+    /// Pushes a request to the client. If the client does not respond within 30 s, the connection
+    /// is reset.
     ///
     /// @param acknowledged runs on the event loop once the client has responded
     synchronized void send(ServerRequest request, Runnable acknowledged) {
@@ -117,17 +122,17 @@ public final class Connection {
             pushes.put(Long.toString(lastRequest + 1), new Push(acknowledged, timeout));
             send(request);
         } catch (RejectedExecutionException _) {
-            // The member stops.
+            // The member is stopping.
         }
     }
 
-    /// Notes that the client has sent something.
+    /// Records that the client has just sent something.
     void heard() {
         heardNanos = System.nanoTime();
     }
 
-    /// Asks a client that has sent nothing for a while whether it is still there. If it does not
-    /// respond, the connection ends: TCP alone may notice only after hours that a machine is gone.
+    /// Probes a client that has been silent for the given time, and resets the connection if the
+    /// client does not respond. TCP alone may take hours to notice that a machine is gone.
     public void probe(Duration silence) {
         if (System.nanoTime() - heardNanos >= silence.toNanos()) {
             send(new ClientDetectionRequest(), () -> {});
@@ -145,7 +150,7 @@ public final class Connection {
         }
     }
 
-    /// Ends the stream to the client, which then connects again.
+    /// Closes the stream to the client, which makes the client reconnect.
     public void reset() {
         StreamObserver<Payload> ended;
         synchronized (this) {
@@ -158,7 +163,7 @@ public final class Connection {
         end();
     }
 
-    /// Runs a task when the connection ends; at once if it has ended.
+    /// Runs a task when the connection ends, or immediately if it has already ended.
     public void onEnd(Runnable task) {
         synchronized (this) {
             if (!isOver) {

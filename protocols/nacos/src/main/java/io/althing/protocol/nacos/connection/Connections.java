@@ -19,7 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The open connections. Calls find theirs with [#current].
+/// Tracks the open gRPC connections. A handler gets the connection of its call from [#current].
 public final class Connections extends ServerTransportFilter implements ServerInterceptor {
     private static final long MOVE_MILLIS_MAX = 2_000;
     private static final Attributes.Key<Connection> ATTRIBUTE = Attributes.Key.create("nacos-connection");
@@ -32,7 +32,7 @@ public final class Connections extends ServerTransportFilter implements ServerIn
 
     private volatile boolean isDraining;
 
-    /// @param member its name, for the ids of connections
+    /// @param member the name of this member, which becomes the prefix of connection ids
     public Connections(String member, ScheduledExecutorService timers) {
         this.member = member;
         this.timers = timers;
@@ -50,7 +50,7 @@ public final class Connections extends ServerTransportFilter implements ServerIn
 
     @Override
     public void transportTerminated(Attributes transport) {
-        // Null if the connection failed before it was ready.
+        // The connection is null if the transport failed before it was ready.
         Connection connection = transport == null ? null : transport.get(ATTRIBUTE);
         if (connection != null) {
             open.remove(connection);
@@ -66,8 +66,8 @@ public final class Connections extends ServerTransportFilter implements ServerIn
         return Contexts.interceptCall(Context.current().withValue(CURRENT, connection), call, headers, next);
     }
 
-    /// The connection of the call that the current thread handles. To be called within the handler
-    /// itself, not in its callbacks.
+    /// Returns the connection of the call that the current thread is handling. Call this in the
+    /// handler itself, not in its callbacks.
     static Connection current() {
         return Objects.requireNonNull(CURRENT.get(), "the interceptor sets it");
     }
@@ -76,9 +76,9 @@ public final class Connections extends ServerTransportFilter implements ServerIn
         return open.size();
     }
 
-    /// Asks all clients to connect to another member, and waits until they have done so. A client keeps
-    /// sending requests here until its new connection is ready, and its retries have no pause: they would
-    /// all fail if this member stopped serving at once.
+    /// Asks all clients to reconnect to another member, and waits up to 2 s until they have done
+    /// so. A client keeps sending requests here until its new connection is ready, and retries
+    /// without a pause. All its retries would fail if this member stopped serving at once.
     public void moveClients() {
         isDraining = true;
         var ends = new ArrayList<CompletableFuture<?>>();

@@ -41,14 +41,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/// Nacos' two gRPC services: one for requests of clients, one for requests of the server.
+/// Implements Nacos' two gRPC services. One carries the requests of clients, and the other is a
+/// stream on which the server pushes requests to a client.
 public final class GrpcServices {
     private static final MethodDescriptor<Payload, Payload> REQUEST =
             method("Request/request", MethodDescriptor.MethodType.UNARY);
     private static final MethodDescriptor<Payload, Payload> STREAM =
             method("BiRequestStream/requestBiStream", MethodDescriptor.MethodType.BIDI_STREAMING);
 
-    /// Clients use what is not here over HTTP, or refuse to use it.
+    /// The optional abilities that this server announces. For an ability that is not listed,
+    /// clients fall back to HTTP or refuse to use it.
     private static final Map<String, Boolean> ABILITIES =
             Map.of(AbilityKey.SERVER_PERSISTENT_INSTANCE_BY_GRPC.getName(), true);
 
@@ -73,7 +75,7 @@ public final class GrpcServices {
         this.budget = context.responseBudget();
         this.authenticator = authenticator;
         this.connections = connections;
-        // Loads the classes for JSON, which would otherwise stop the event loop when the first client comes.
+        // Load the JSON classes now. Loading them for the first client would stall the event loop.
         Messages.requestId(Messages.payload(new ServerCheckResponse()));
         handlers.forEach(handler -> this.handlers.put(handler.type().getSimpleName(), handler));
     }
@@ -86,7 +88,8 @@ public final class GrpcServices {
                 .build();
     }
 
-    /// Returns who may send each type of request. The two methods only carry them.
+    /// Returns the access rule for each type of request. The two gRPC methods are public, because
+    /// they only carry the requests.
     public Map<String, RouteAccess> requestAccess() {
         var all = new TreeMap<String, RouteAccess>();
         Stream.of(REQUEST, STREAM).forEach(method -> all.put(method.getFullMethodName(), RouteAccess.PUBLIC));
@@ -96,7 +99,7 @@ public final class GrpcServices {
         return all;
     }
 
-    /// Returns how many requests could not be served.
+    /// Returns how many requests have failed with a server error or because of overload.
     public long errors() {
         return errors.sum();
     }
@@ -119,7 +122,7 @@ public final class GrpcServices {
         if (!member.isCaughtUp()) {
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is starting"));
         } else if (connection.isTooLate) {
-            // A client that was asked to move can choose this member again. Now it tries the next one.
+            // A client that was asked to move can pick this member again. This error makes it try the next member.
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is stopping"));
         } else if (payload.type().equals(ServerCheckRequest.class.getSimpleName())) {
             // Clients begin with this request, and wait for its response.
@@ -165,7 +168,8 @@ public final class GrpcServices {
                         call, failure == null ? reserved(response, memory, handler) : failed(handler, failure))));
     }
 
-    /// The response, or an error if clients have not received too many large responses yet.
+    /// Reserves memory for a response and returns the response. Returns an error response instead
+    /// if too many large responses are still waiting to be sent.
     private Payload reserved(Payload response, ResponseBudget.Reservation memory, RequestHandler<?, ?> handler) {
         try {
             memory.reserve(response.body().size());
@@ -175,8 +179,8 @@ public final class GrpcServices {
         }
     }
 
-    /// Clients log in again if the response to a request has the error 403; one of another class
-    /// will not do.
+    /// Builds an error response of the class that the request expects. A client logs in again after
+    /// error 403 only if the response has that class.
     private Payload failed(RequestHandler<?, ?> handler, Throwable failure) {
         NacosError error = NacosError.of(failure);
         if (error.code() == NacosException.SERVER_ERROR || error.code() == NacosException.OVER_THRESHOLD) {
@@ -189,7 +193,7 @@ public final class GrpcServices {
 
     private StreamObserver<Payload> stream(StreamObserver<Payload> requests) {
         Connection connection = Connections.current();
-        // Without a handler, sending to a client that has just left would throw.
+        // Without a cancel handler, sending to a client that has just disconnected would throw.
         ((ServerCallStreamObserver<Payload>) requests).setOnCancelHandler(connection::end);
         return new StreamObserver<>() {
             @Override
@@ -214,7 +218,8 @@ public final class GrpcServices {
         };
     }
 
-    /// What a client says of itself is kept as long as its connection, and needs no login.
+    /// Parses the request that sets up a connection. Its size is limited, because it needs no login
+    /// and stays in memory as long as the connection.
     private static ConnectionSetupRequest setupRequest(Payload payload) {
         try {
             if (payload.body().size() + payload.clientIp().length() > SETUP_BYTES_MAX) {
@@ -241,7 +246,7 @@ public final class GrpcServices {
                     }
                 });
         connection.open(new Connection.Description(payload.clientIp(), labels), requests);
-        // Clients before 2.4 know no abilities, and do not wait for a response.
+        // Clients older than version 2.4 send no abilities, and do not wait for a response.
         if (request.getAbilityTable() != null) {
             connection.send(new SetupAckRequest(ABILITIES));
         }

@@ -9,10 +9,10 @@ import io.althing.platform.usage.ClientMeter;
 import io.althing.store.auth.Caller;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out on whose behalf a client acts: by the token that it got when it logged in, or by its
-/// certificate.
+/// Identifies the user behind a request, from the token that the client received at login or from
+/// the client's certificate.
 public final class NacosAuthenticator {
-    /// The name of the token in requests.
+    /// The name of the header or parameter that carries the token.
     public static final String TOKEN = "accessToken";
 
     private final ClientAuthentication authentication;
@@ -22,8 +22,10 @@ public final class NacosAuthenticator {
         this.authentication = context.authentication("nacos");
     }
 
-    /// @param token null or empty for none
-    /// @param certificateUser empty for none
+    /// Returns the caller of a request.
+    ///
+    /// @param token the client's token; null or empty if it sent none
+    /// @param certificateUser the user named in the client's certificate; empty if there is none
     /// @throws RequestException if authentication is on and the route does not admit the client
     public Caller find(RouteAccess access, @Nullable String token, String certificateUser, ClientMeter meter) {
         Caller caller = authentication.caller(token == null || token.isEmpty() ? null : token, certificateUser);

@@ -8,13 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Responds to the requests of one class.
+/// The handler for the gRPC requests of one class.
 ///
-/// @param empty makes a response without content, which gets the error if the request fails
-/// @param respond runs on the event loop of all clients and must not block. Errors of the future
-///     are those that [io.althing.protocol.nacos.wire.NacosError] translates
+/// @param empty creates an empty response, which carries the error if the request fails
+/// @param respond handles a request. It runs on an event loop that all clients share and must not
+///     block. [io.althing.protocol.nacos.wire.NacosError] translates the errors of the returned
+///     future
 public record RequestHandler<Q extends Request, R extends Response>(
         Class<Q> type, RouteAccess access, Supplier<R> empty, Function<Call<Q>, CompletableFuture<R>> respond) {
-    /// One request.
+    /// A request, together with its connection and its authenticated caller.
     public record Call<Q>(Connection connection, Caller caller, Q request) {}
 }

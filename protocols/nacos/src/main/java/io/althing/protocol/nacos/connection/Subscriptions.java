@@ -8,28 +8,29 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// What clients follow. It ends with their connections.
+/// Tracks the subscriptions of each connection, and cancels them when the connection ends.
 ///
-/// Its lock guards the map.
+/// Thread-safe: the object's lock guards the map.
 ///
-/// @param <K> identifies a subscription of a connection
+/// @param <K> the key that identifies a subscription within its connection
 public final class Subscriptions<K> {
-    /// Of one connection. Clients use another connection for each 3,000 files.
+    /// The maximum number of subscriptions of one connection. Nacos' clients open another
+    /// connection for every 3,000 files.
     @Limit(of = "subscriptions of a connection")
     public static final int MAX = 10_000;
 
     @GuardedBy("this")
     private final Map<Connection, Map<K, Runnable>> all = new HashMap<>();
 
-    /// Begins a subscription, unless the connection has it.
+    /// Starts a subscription, unless the connection already has one with this key.
     ///
-    /// @param begin returns what ends it
-    /// @throws RequestException if the connection has 10,000 of them
+    /// @param begin starts the subscription and returns an action that cancels it
+    /// @throws RequestException if the connection already has [#MAX] subscriptions
     public synchronized void add(Connection connection, K key, Supplier<Runnable> begin) {
         Map<K, Runnable> known = all.get(connection);
         if (known == null) {
             all.put(connection, new HashMap<>(Map.of(key, begin.get())));
-            // At once if it has ended already.
+            // This runs immediately if the connection has already ended.
             connection.onEnd(() -> end(connection));
         } else if (!known.containsKey(key)) {
             if (known.size() >= MAX) {
@@ -39,7 +40,7 @@ public final class Subscriptions<K> {
         }
     }
 
-    /// The error for a client that wants to follow more than [#MAX].
+    /// Returns the error for a client that asks for more than [#MAX] subscriptions.
     public static RequestException tooMany() {
         return new RequestException(
                 ErrorKind.RESOURCE_EXHAUSTED,

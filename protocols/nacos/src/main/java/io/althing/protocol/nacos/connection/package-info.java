@@ -1,4 +1,5 @@
-/// Connections of Nacos' clients: requests, responses, and what members push.
+/// Manages the gRPC connections of Nacos' clients: their requests, the responses, and the
+/// notifications that a member pushes.
 @NullMarked
 package io.althing.protocol.nacos.connection;
 

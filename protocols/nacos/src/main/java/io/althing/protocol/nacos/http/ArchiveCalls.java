@@ -24,16 +24,17 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Exports and imports the ZIP files of Nacos' console.
+/// Exports and imports configuration as ZIP archives, in the format of Nacos' console.
 final class ArchiveCalls {
     @Limit(of = "unpacked archive of an import", unit = Limit.Unit.BYTES)
     private static final int UNPACKED_BYTES_MAX = 16 << 20;
 
-    /// Each has its files in memory until it ends, even if its client has disconnected.
+    /// Limits concurrent imports and exports. Each keeps its files in memory until it ends, even if
+    /// its client has disconnected.
     @Limit(of = "imports and exports at one member at a time", beyond = "try later")
     private static final int RUNNING_MAX = 3;
 
-    /// What an import does with a file that exists.
+    /// What an import does when a file of the archive already exists.
     private enum Policy {
         ABORT,
         SKIP,
@@ -68,7 +69,8 @@ final class ArchiveCalls {
                     ErrorKind.RESOURCE_EXHAUSTED,
                     RUNNING_MAX + " imports or exports are running at this member: try later");
         }
-        // A client that disconnects cancels the result, whose own action would then not run.
+        // Return a copy, because a client that disconnects cancels the returned future. Cancelling the original
+        // would skip the release of the permit.
         return CompletableFuture.completedFuture(work)
                 .thenCompose(Supplier::get)
                 .whenComplete((_, _) -> running.release())
@@ -110,7 +112,8 @@ final class ArchiveCalls {
                 release.note().reason());
     }
 
-    /// Checks the whole archive and all permissions before it writes a file.
+    /// Imports an archive. Validates the whole archive and all permissions before it writes the
+    /// first file.
     private CompletableFuture<NacosHttpResponse> importNow(NacosHttpRequest call, Caller caller) {
         Policy policy = Stream.of(Policy.values())
                 .filter(each ->

@@ -22,14 +22,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/// Reads, publishes, removes and listens to single files. In version 1, parameters select other calls
-/// at the same path.
+/// Handles the HTTP calls that read, publish, remove and listen to single files. In version 1 of
+/// the API, parameters select further calls on the same path, such as search and export.
 record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, ArchiveCalls archives) {
     private static final String V1 = "/v1/cs/configs";
     private static final String V2 = "/v2/cs/config";
     private static final String V3 = "/v3/admin/cs/config";
 
-    /// Separate the parts of a file's name, and the files, in what clients listen to.
+    /// The separators in a listen request: `WORD` separates the fields of a file, and `LINE`
+    /// separates the files.
     private static final String WORD = "\u0002";
 
     private static final String LINE = "\u0001";
@@ -37,7 +38,8 @@ record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, Arc
     @Limit(of = "wait of a listener with HTTP", unit = Limit.Unit.MILLISECONDS, beyond = "it gets an empty response")
     private static final int WAIT_MILLIS_MAX = 120_000;
 
-    /// The response must arrive before the client gives up.
+    /// How long before the client's timeout the server responds, so that the response arrives in
+    /// time.
     private static final int EARLIER_MILLIS = 500;
 
     List<NacosRoute> all() {
@@ -85,7 +87,8 @@ record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, Arc
                         .orElse(null)));
     }
 
-    /// Version 3 of Nacos' API has this error in the body only.
+    /// Returns the response for a file that does not exist. Version 3 of the API reports this error
+    /// only in the body, with status 200.
     private static NacosHttpResponse missing(NacosHttpRequest call) {
         return NacosHttpResponse.failure(new NacosError(404, "config data not exist"), call.version() == 1)
                 .withStatus(call.version() == 3 ? 200 : 404);
@@ -127,18 +130,19 @@ record FileCalls(NacosConfigs configs, ConfigPolls polls, SearchCalls lists, Arc
     private CompletableFuture<NacosHttpResponse> remove(NacosHttpRequest call, Caller caller) {
         call.refuse("name one file with dataId and group, and a tag with tag", "delType", "grayName");
         if (call.isSet("beta")) {
-            // Nacos sends this form also in version 1 of the API.
+            // Nacos uses this response format even in version 1 of the API.
             return configs.endBeta(caller, call.file(configs), "").thenApply(_ -> NacosHttpResponse.result(true));
         }
         return configs.remove(caller, call.file(configs), call.parameter("tag"), "")
                 .thenApply(_ -> call.done(true));
     }
 
-    /// Each line of the request has the dataId, the group, the MD5 sum, and the tenant if there is one.
-    /// The response has those of the changed files without their sums.
+    /// Handles a long poll. Each line of the request has the dataId, the group, the MD5 sum, and
+    /// optionally the tenant. The response repeats the lines of the changed files, without the MD5
+    /// sums.
     private CompletableFuture<NacosHttpResponse> listen(NacosHttpRequest call, Caller caller) {
         String given = call.parameter("Listening-Configs");
-        // Some clients encode it twice.
+        // Some clients URL-encode this parameter twice.
         String lines = given.contains(WORD) ? given : URLDecoder.decode(given, UTF_8);
         List<ConfigPolls.Known> files = new ArrayList<>();
         for (String line : lines.split(LINE, Subscriptions.MAX + 2)) {

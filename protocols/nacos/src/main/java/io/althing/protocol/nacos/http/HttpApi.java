@@ -19,8 +19,9 @@ import io.althing.store.auth.Caller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Nacos' HTTP API, for scripts and for the clients without gRPC. Version 1 responds with plain texts
-/// and objects, the later ones wrap them in JSON with a code.
+/// Routes and authenticates the requests of Nacos' HTTP API, which scripts and clients without gRPC
+/// use. Version 1 responds with plain texts and objects. Later versions wrap the result in a JSON
+/// object with a code.
 public final class HttpApi {
     private final NacosAuthenticator authenticator;
     private final TokenCallers passwords;
@@ -80,7 +81,7 @@ public final class HttpApi {
     }
 
     private CompletableFuture<Caller> caller(NacosRoute route, NacosHttpRequest call) {
-        // A client logs in again with the token that has expired.
+        // Public routes ignore the token, because a client sends its expired token when it logs in again.
         if (route.access() == RouteAccess.PUBLIC) {
             return CompletableFuture.completedFuture(Caller.ANONYMOUS);
         }

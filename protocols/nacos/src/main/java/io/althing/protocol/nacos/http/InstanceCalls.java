@@ -19,14 +19,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Registers, changes, removes and reads single instances, and takes their heartbeats.
+/// Handles the HTTP calls that register, update, remove and read single instances, and their
+/// heartbeats.
 record InstanceCalls(Naming naming) {
     private static final String V1 = "/v1/ns/instance";
     private static final String V2 = "/v2/ns/instance";
     private static final String V3 = "/v3/admin/ns/instance";
     private static final String V3_CLIENT = "/v3/client/ns/instance";
 
-    /// What the first clients send with each heartbeat.
+    /// The description of an instance that early versions of the client send with each heartbeat.
     private record Beat(
             @Nullable String ip,
             int port,
@@ -50,7 +51,7 @@ record InstanceCalls(Naming naming) {
                         "/v3/admin/ns/health/instance")));
     }
 
-    /// Returns an instance with only what identifies it.
+    /// Returns an instance with only its identifying fields set: IP address, port and cluster.
     private static Instance address(NacosHttpRequest call) {
         var instance = new Instance();
         instance.setIp(call.parameter("ip"));
@@ -72,7 +73,9 @@ record InstanceCalls(Naming naming) {
                 call.parameter("healthy").isEmpty() ? null : call.isSet("healthy"));
     }
 
-    /// @param text a JSON object, or `name=value` separated by commas
+    /// Parses the metadata parameter of a request.
+    ///
+    /// @param text a JSON object, or comma-separated `name=value` pairs
     private static Map<String, String> metadata(String text) {
         Map<String, String> metadata = new TreeMap<>();
         if (text.stripLeading().startsWith("{")) {
@@ -133,8 +136,9 @@ record InstanceCalls(Naming naming) {
         });
     }
 
-    /// A heartbeat that describes its instance registers it again if it is gone. Clients are told to
-    /// send only such ones.
+    /// Handles a heartbeat. If the instance is gone and the heartbeat describes it fully, the
+    /// instance is registered again. The response tells clients to always send the full
+    /// description.
     private CompletableFuture<NacosHttpResponse> beat(NacosHttpRequest call, Caller caller) {
         String described = call.parameter("beat");
         Instance instance = described.isEmpty() ? address(call) : instance(Messages.read(described, Beat.class));

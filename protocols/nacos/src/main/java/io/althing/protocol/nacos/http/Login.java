@@ -10,9 +10,10 @@ import io.althing.store.auth.User;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Exchanges the password of a user for a token. The users are those of the cluster.
+/// Handles a login, which exchanges the password of one of the cluster's users for a token.
 final class Login {
-    /// While authentication is off, any token will do.
+    /// The placeholder token that a login returns while authentication is off. Any token is
+    /// accepted then.
     private static final String NO_TOKEN = "authentication-is-off";
 
     private final ProtocolContext context;

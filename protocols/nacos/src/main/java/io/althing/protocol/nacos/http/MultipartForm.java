@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads a body of the type `multipart/form-data`. Each character stands for one byte.
+/// Parses a body of the type `multipart/form-data`. The body is passed as an ISO-8859-1 string,
+/// with one character for each byte.
 final class MultipartForm {
     private static final Pattern BOUNDARY = Pattern.compile("(?i)boundary=\"?([^\";]{1,70})");
     private static final Pattern NAME = Pattern.compile("(?i)[; ]name=\"?([^\";\r]{1,70})");

@@ -26,11 +26,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A request of Nacos' HTTP API.
+/// A parsed request of Nacos' HTTP API.
 ///
-/// @param parameters of the URL and, for a form, of the body
-/// @param headers a copy
-/// @param upload the part `file` of a form; empty for none
+/// @param parameters the parameters from the URL and, if the body is a form, from the body
+/// @param headers a copy of the request's headers
+/// @param upload the content of the part `file` of a multipart form; empty if there is none
 record NacosHttpRequest(
         String method,
         String path,
@@ -58,7 +58,7 @@ record NacosHttpRequest(
         }
         return new NacosHttpRequest(
                 request.method().name(),
-                // Clients before version 3 add a slash to some paths.
+                // Clients older than version 3 add a trailing slash to some paths.
                 url.rawPath().replaceFirst("/$", ""),
                 parameters,
                 request.headers().copy(),
@@ -77,17 +77,18 @@ record NacosHttpRequest(
         }
     }
 
-    /// The version of the API, from 1 to 3.
+    /// Returns the version of the API that the request uses, from 1 to 3.
     int version() {
         return path.startsWith("/nacos/v3/") ? 3 : path.startsWith("/nacos/v2/") ? 2 : 1;
     }
 
-    /// Returns a result in the form of this version.
+    /// Returns a JSON response with the data, in the format of the request's API version.
     NacosHttpResponse respond(Object data) {
         return version() == 1 ? NacosHttpResponse.json(data) : NacosHttpResponse.result(data);
     }
 
-    /// The same for a word, which is plain text in version 1.
+    /// Returns a response with a single word such as `ok`. It is plain text in version 1, and
+    /// wrapped in JSON in later versions.
     NacosHttpResponse done(Object word) {
         return version() == 1 ? NacosHttpResponse.text(200, word.toString()) : NacosHttpResponse.result(word);
     }
@@ -96,7 +97,8 @@ record NacosHttpRequest(
         return parameter("tenant", "namespaceId");
     }
 
-    /// Returns a tenant as this version writes it: the public one is empty before version 3.
+    /// Returns the name of a tenant for the request's API version. The public tenant is `public` in
+    /// version 3, and empty in earlier versions.
     String spelling(String tenant) {
         return tenant.isEmpty() && version() == 3 ? NacosConfigs.PUBLIC_TENANT : tenant;
     }
@@ -109,14 +111,18 @@ record NacosHttpRequest(
         return ServiceId.of(parameter("namespaceId"), parameter("groupName"), parameter("serviceName"));
     }
 
-    /// The values of a parameter that separates them with commas.
+    /// Returns the values of a comma-separated parameter. The arguments are alternative names of
+    /// that parameter.
     Set<String> names(String... names) {
         String all = parameter(names);
         new Expansion().countJson(all);
         return Stream.of(all.split(",", -1)).filter(each -> !each.isEmpty()).collect(Collectors.toSet());
     }
 
-    /// @throws IllegalArgumentException if the parameter is missing, or no number in this range
+    /// Returns the value of a required numeric parameter.
+    ///
+    /// @throws IllegalArgumentException if the parameter is missing, or is not a number from `min`
+    ///     to `max`
     long number(String name, long min, long max) {
         String text = parameter(name);
         long number = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : -1;
@@ -127,9 +133,10 @@ record NacosHttpRequest(
         return number;
     }
 
-    /// The value of a parameter, which has other names in other versions of the API; empty for none.
+    /// Returns the value of a parameter, or an empty string if it is absent.
     ///
-    /// @throws IllegalArgumentException if the request has different values for it
+    /// @param names the alternative names that the parameter has in the versions of the API
+    /// @throws IllegalArgumentException if the request has different values for the parameter
     String parameter(String... names) {
         List<String> values = Stream.of(names)
                 .flatMap(name -> parameters.getOrDefault(name, List.of()).stream())
@@ -143,9 +150,10 @@ record NacosHttpRequest(
         return values.isEmpty() ? "" : values.getFirst();
     }
 
-    /// Whether a parameter is `true`, in any case: Python writes `True`.
+    /// Returns whether a parameter is `true` or `1`. Case is ignored, because Python writes `True`.
+    /// An absent parameter is false.
     ///
-    /// @throws IllegalArgumentException if it is neither true nor false
+    /// @throws IllegalArgumentException if the value is neither true nor false
     boolean isSet(String name) {
         return switch (parameter(name).toLowerCase(Locale.ROOT)) {
             case "true", "1" -> true;
@@ -154,9 +162,10 @@ record NacosHttpRequest(
         };
     }
 
-    /// Refuses parameters with which Nacos does something else than without them.
+    /// Throws if the request has one of these unsupported parameters. Use it for parameters that
+    /// change what Nacos does, and that therefore must not be ignored.
     ///
-    /// @param instead what the client can do
+    /// @param instead advice for the error message about what the client can do instead
     void refuse(String instead, String... names) {
         for (String name : names) {
             if (!parameter(name).isEmpty()) {
@@ -165,13 +174,14 @@ record NacosHttpRequest(
         }
     }
 
-    /// Empty for none.
+    /// Returns the value of a header, or an empty string if it is absent.
     String header(String name) {
         return headers.get(name, "");
     }
 
-    /// The token that the client got when it logged in, or `user:password`; empty for none. The client for
-    /// Node.js never logs in, and sends its password with each request.
+    /// Returns the client's credentials: the token from its login, or `user:password`, or an empty
+    /// string if it sent neither. The Node.js client never logs in, and sends its password with
+    /// each request.
     String token() {
         String ofHeader = TokenCallers.token(headers);
         if (!ofHeader.isEmpty() && header("Authorization").matches("(Bearer|Basic) .*")) {

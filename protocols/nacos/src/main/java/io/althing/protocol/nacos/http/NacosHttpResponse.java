@@ -21,9 +21,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A response to a request of Nacos' HTTP API.
+/// A response of Nacos' HTTP API.
 ///
-/// @param headers besides those of the body
+/// @param headers additional headers, apart from those that describe the body
 record NacosHttpResponse(int status, String type, byte[] body, Map<String, String> headers) {
     static NacosHttpResponse text(int status, String text) {
         return new NacosHttpResponse(
@@ -34,12 +34,14 @@ record NacosHttpResponse(int status, String type, byte[] body, Map<String, Strin
         return new NacosHttpResponse(200, "application/json; charset=utf-8", Messages.json(value), Map.of());
     }
 
-    /// The form of versions 2 and 3: `{"code": 0, "message": "success", "data": …}`.
+    /// Returns a successful response in the format of versions 2 and 3: `{"code": 0, "message":
+    /// "success", "data": …}`.
     static NacosHttpResponse result(Object data) {
         return json(Result.success(data));
     }
 
-    /// The form that some calls of version 1 have: its code is 200.
+    /// Returns a successful response in the format that some calls of version 1 use. It resembles
+    /// [#result], but its code is 200.
     static NacosHttpResponse consoleResult(@Nullable Object data) {
         Map<String, @Nullable Object> result = new TreeMap<>(Map.of("code", 200, "message", "success"));
         result.put("data", data);
@@ -50,12 +52,15 @@ record NacosHttpResponse(int status, String type, byte[] body, Map<String, Strin
         return new NacosHttpResponse(other, type, body, headers);
     }
 
-    /// @param isPlain whether the request is of version 1
+    /// Returns the response for an error.
+    ///
+    /// @param isPlain whether to respond with plain text, as version 1 does, instead of JSON
     static NacosHttpResponse failure(NacosError error, boolean isPlain) {
         return isPlain ? text(error.code(), error.text()) : failure(error.code(), error.text());
     }
 
-    /// An error in the form of [#result], with the code that Nacos has for errors of this status.
+    /// Returns an error in the JSON format of [#result], with Nacos' error code for the HTTP
+    /// status.
     private static NacosHttpResponse failure(int status, String text) {
         ErrorCode code = switch (status) {
             case 400 -> ErrorCode.PARAMETER_VALIDATE_ERROR;
@@ -71,9 +76,11 @@ record NacosHttpResponse(int status, String type, byte[] body, Map<String, Strin
                 Map.of());
     }
 
+    /// Converts this response into Netty's form.
+    ///
     /// @param bodies limits the memory of responses that clients have not received yet
     /// @throws IllegalArgumentException if a header is not valid
-    /// @throws RequestException if clients have not received too many large responses yet
+    /// @throws RequestException if too many large responses are still waiting to be sent
     FullHttpResponse toHttp(ResponseBodies bodies) {
         HttpHeaders all = new DefaultHttpHeaders().set(HttpHeaderNames.CONTENT_TYPE, type);
         headers.forEach(all::set);

@@ -9,20 +9,21 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// A call of the HTTP API.
+/// A route of the HTTP API, which maps a method and a path to a handler.
 ///
-/// @param handler must not block. Its result is cancelled if the client disconnects
+/// @param handler handles the request and must not block. Its future is cancelled if the client
+///     disconnects
 record NacosRoute(String method, String pattern, RouteAccess access, Handler handler) implements RoutePattern {
     interface Handler extends BiFunction<NacosHttpRequest, Caller, CompletableFuture<NacosHttpResponse>> {}
 
-    /// Returns the routes of a call that needs a user.
+    /// Returns one route for each path of a call that requires an authenticated user.
     ///
-    /// @param paths behind `/nacos`, in the versions of the API
+    /// @param paths the paths of the call in the versions of the API, without the prefix `/nacos`
     static Stream<NacosRoute> of(String method, Handler handler, String... paths) {
         return Stream.of(paths).map(path -> new NacosRoute(method, "/nacos" + path, RouteAccess.USER, handler));
     }
 
-    /// Returns the routes of a call for all clients.
+    /// Returns one route for each path of a call that needs no authentication.
     static Stream<NacosRoute> open(
             String method, Function<NacosHttpRequest, CompletableFuture<NacosHttpResponse>> handler, String... paths) {
         return Stream.of(paths)

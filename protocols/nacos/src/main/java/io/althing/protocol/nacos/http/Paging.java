@@ -6,11 +6,12 @@ import java.util.TreeMap;
 
 /// The page of a list that a request asks for.
 ///
-/// @param number from 1
+/// @param number the page number, starting at 1
 record Paging(int number, int size) {
     private static final int SIZE_DEFAULT = 100;
 
-    /// Clients ask for all items with one huge page. The response budget limits its memory.
+    /// Reads the page parameters of a request. The page size is not capped, because clients fetch
+    /// all items as one huge page. The response budget limits the memory instead.
     static Paging of(NacosHttpRequest call) {
         return new Paging(
                 call.parameter("pageNo").isEmpty() ? 1 : Math.max(1, (int) call.number("pageNo", 0, Integer.MAX_VALUE)),
@@ -27,7 +28,7 @@ record Paging(int number, int size) {
         return all.stream().skip(skipped()).limit(size).toList();
     }
 
-    /// Returns a page in Nacos' form.
+    /// Returns the fields of a page in Nacos' format.
     Map<String, Object> page(int total, List<?> items) {
         return new TreeMap<>(Map.of(
                 "totalCount", total,

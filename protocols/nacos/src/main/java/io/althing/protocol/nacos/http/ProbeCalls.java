@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// The paths that probes, load balancers and clients ask for the health of a member.
+/// Handles the health endpoints, which probes, load balancers and clients call to check a member.
 record ProbeCalls(Member member) {
     List<NacosRoute> all() {
         return NacosRoute.all(List.of(

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Searches files, and lists their histories.
+/// Handles the HTTP calls that search for files and list their histories.
 record SearchCalls(NacosConfigs configs, ConfigCatalog catalog) {
     List<NacosRoute> all() {
         return NacosRoute.all(List.of(
@@ -92,7 +92,9 @@ record SearchCalls(NacosConfigs configs, ConfigCatalog catalog) {
         return change(call, caller, call.number("nid", 1, Long.MAX_VALUE));
     }
 
-    /// @param revision 0 for the last change
+    /// Responds with one entry of the history of a file.
+    ///
+    /// @param revision the revision of the change, or 0 for the latest change
     private CompletableFuture<NacosHttpResponse> change(NacosHttpRequest call, Caller caller, long revision) {
         return catalog.history(caller, call.file(configs), revision, 0, 1).thenApply(found -> {
             if (found.items().isEmpty()) {

@@ -13,9 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/// Lists services and their instances.
+/// Handles the HTTP calls that list services and their instances.
 record ServiceCalls(Naming naming) {
-    /// Clients with HTTP read a service again after this time, as with a Nacos that does not push with UDP.
+    /// The interval at which HTTP clients poll a service. A Nacos server that does not push over
+    /// UDP uses the same interval.
     private static final long CACHE_MILLIS = 3_000;
 
     private static final String[] SERVICE = {"/v1/ns/service", "/v2/ns/service", "/v3/admin/ns/service"};
@@ -38,14 +39,14 @@ record ServiceCalls(Naming naming) {
         ServiceId service = call.service();
         return naming.instances(caller, service, call.parameter("clusters", "clusterName"), call.isSet("healthyOnly"))
                 .thenApply(info -> {
-                    // With HTTP, Nacos has the group in front of the name.
+                    // Over HTTP, Nacos prefixes the name with the group.
                     info.setName(service.groupedName());
                     info.setCacheMillis(CACHE_MILLIS);
                     return call.respond(call.version() == 3 ? info.getHosts() : info);
                 });
     }
 
-    /// With those that are not enabled.
+    /// Lists the instances of a service, including disabled instances.
     private CompletableFuture<NacosHttpResponse> allInstances(NacosHttpRequest call, Caller caller) {
         Set<String> clusters = call.names("clusterName");
         return naming.allInstances(caller, call.service()).thenApply(all -> {

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/// Lists, names and removes Nacos' namespaces. One exists as soon as it has a file or a service.
+/// Handles the HTTP calls that list, create, rename and remove Nacos namespaces. A namespace also
+/// exists implicitly as soon as it has a file or a service.
 record TenantCalls(ConfigCatalog catalog, Naming naming) {
     private static final String V1 = "/v1/console/namespaces";
     private static final String V2 = "/v2/console/namespace";

@@ -1,4 +1,4 @@
-/// Nacos' HTTP API.
+/// Serves versions 1 to 3 of Nacos' HTTP API.
 @NullMarked
 package io.althing.protocol.nacos.http;
 

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The fields of an instance that a request sets. Those that are null stay as they are.
+/// The fields of an instance that a request changes. A null field keeps its current value.
 ///
-/// @param metadata is added to that of the instance
+/// @param metadata entries that are merged into the instance's metadata
 public record InstanceUpdate(
         @Nullable Double weight,
         Map<String, String> metadata,

@@ -18,25 +18,28 @@ import java.util.regex.Pattern;
 
 /// Converts instances between Nacos' API and the registry.
 ///
-/// Nacos' metadata are the labels in the registry. What the registry has no field for is in labels
-/// of its own.
+/// Nacos' metadata are stored as labels in the registry. Properties for which the registry has no
+/// field are stored in reserved labels.
 final class Instances {
-    /// All instances of a service are on one node, so that the permission for the service is
-    /// enough.
+    /// The prefix of the registry node that holds all Nacos instances of one service. With one node
+    /// for each service, a client needs only the permission for the service.
     private static final String NODE = "nacos-";
 
     private static final String CLUSTER_LABEL = "nacos.cluster";
 
-    /// Only for a weight that is no whole number.
+    /// The label that stores the exact weight. It is set only if the registry's whole-number weight
+    /// differs.
     private static final String WEIGHT_LABEL = "nacos.weight";
 
-    /// Only for an id that the client has chosen.
+    /// The label that stores the instance id. It is set only if the client has chosen an id.
     private static final String ID_LABEL = "nacos.id";
 
-    /// Only for an instance that is not healthy. Its state says so too, but not while it is offline.
+    /// The label that marks an instance as unhealthy. The state of the instance shows this too, but
+    /// not while the instance is disabled.
     private static final String HEALTH_LABEL = "nacos.unhealthy";
 
-    /// Stands in front of names of metadata that would be taken for one of these labels.
+    /// The prefix that escapes metadata names which would otherwise be mistaken for one of the
+    /// reserved labels.
     private static final String ESCAPE = "nacos.metadata.";
 
     private static final int WEIGHT_MAX = 0xFFFF;
@@ -48,7 +51,9 @@ final class Instances {
         return NODE + service.registryName();
     }
 
-    /// @throws IllegalArgumentException if it has no address
+    /// Returns the id of an instance in the registry, which is built from its address and cluster.
+    ///
+    /// @throws IllegalArgumentException if the instance has no address
     static InstanceId id(ServiceId service, Instance instance) {
         String ip = Objects.requireNonNullElse(instance.getIp(), "");
         if (ip.isBlank()) {
@@ -56,14 +61,15 @@ final class Instances {
         }
         String address = ip + ":" + instance.getPort();
         String cluster = cluster(instance);
-        // Behind a colon, a number would be taken for the port of a longer IPv6 address.
+        // After a colon, a numeric cluster name would be mistaken for the port of a longer IPv6 address.
         String separator = cluster.chars().allMatch(Character::isDigit) ? "#" : ":";
         return new InstanceId(
                 node(service),
                 cluster.equals(Constants.DEFAULT_CLUSTER_NAME) ? address : address + separator + cluster);
     }
 
-    /// Clients separate the names of clusters with commas.
+    /// Returns the validated cluster name of an instance. Its characters are restricted, because
+    /// clients separate cluster names with commas.
     private static String cluster(Instance instance) {
         String cluster = Objects.requireNonNullElse(instance.getClusterName(), "");
         if (cluster.isBlank()) {
@@ -105,12 +111,14 @@ final class Instances {
                 false);
     }
 
-    /// Returns an instance with the weight, metadata and health of an update. All else stays.
+    /// Returns a copy of the instance with the weight, metadata and health of the update. All other
+    /// fields are kept.
     static io.althing.feature.registry.state.model.Instance updated(
             io.althing.feature.registry.state.model.Instance before, InstanceUpdate update, boolean isHealthy) {
         SortedMap<String, String> labels = new TreeMap<>(before.labels());
         update.metadata().forEach((name, value) -> labels.put(label(name), value));
-        // The owners of other instances change their state without this label.
+        // Only Nacos instances get this label. The owners of other instances change the state without maintaining
+        // it.
         if (before.id().node().startsWith(NODE)) {
             labels.compute(HEALTH_LABEL, (_, _) -> isHealthy ? null : "true");
         }
@@ -134,15 +142,16 @@ final class Instances {
                 before.isTagOverrideEnabled());
     }
 
-    /// Whether an instance at the same address is in the cluster of this one.
+    /// Returns whether a registered instance is in the same Nacos cluster as `address`.
     static boolean isInClusterOf(ServiceInstance registered, Instance address) {
         return cluster(address)
                 .equals(registered.definition().labels().getOrDefault(CLUSTER_LABEL, Constants.DEFAULT_CLUSTER_NAME));
     }
 
-    /// Returns this member as the instance of one of its own services.
+    /// Returns an instance that represents this member, for a service that the member itself
+    /// provides.
     ///
-    /// @param cluster empty for the default one
+    /// @param cluster the Nacos cluster to report; empty for the default cluster
     static Instance own(ServiceId service, InetSocketAddress address, String cluster) {
         var instance = new Instance();
         instance.setIp(address.getHostString());
@@ -158,13 +167,15 @@ final class Instances {
         return isTaken ? ESCAPE + name : name;
     }
 
-    /// At least 1 unless it is 0, which means no calls.
+    /// Rounds a Nacos weight to the registry's whole-number weight. A positive weight becomes at
+    /// least 1, because 0 means that the instance gets no calls.
     private static int weight(double weight) {
         return Math.clamp(Math.round(weight), weight > 0 ? 1 : 0, WEIGHT_MAX);
     }
 
-    /// Clients of all protocols can set any label: one that is no weight must not keep the service
-    /// from its subscribers.
+    /// Parses the weight label, or returns `other` if the label is not a valid weight. Clients of
+    /// all protocols can set any label, and a bad label must not make the service unreadable for
+    /// its subscribers.
     private static double weight(String label, int other) {
         try {
             double weight = Double.parseDouble(label);
@@ -181,7 +192,7 @@ final class Instances {
         return instance.isHealthy() ? InstanceState.UP : InstanceState.STARTING;
     }
 
-    /// Returns the health that a client has set, whatever the checks say.
+    /// Returns the health that the client has reported, regardless of health checks.
     static boolean isReportedHealthy(ServiceInstance registered) {
         return switch (registered.state()) {
             case UP -> true;
@@ -190,8 +201,8 @@ final class Instances {
         };
     }
 
-    /// An instance for Nacos' clients, whatever the protocol that registered it. One that is
-    /// draining is not enabled, so that clients call others.
+    /// Converts an instance of the registry for Nacos' clients, whichever protocol registered it. A
+    /// draining instance is reported as disabled, so that clients call other instances.
     static Instance found(ServiceId service, ServiceInstance registered) {
         var definition = registered.definition();
         var labels = new HashMap<>(definition.labels());

@@ -28,8 +28,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// The registry for clients without a lasting connection. An ephemeral instance has a lease of its own,
-/// which its heartbeats renew at any member without a write. No method blocks.
+/// Implements the registry calls for HTTP clients, which have no lasting connection. Each ephemeral
+/// instance has its own lease. Heartbeats renew that lease through any member, without a write. No
+/// method blocks.
 public final class Naming {
     @Limit(
             of = "time that an instance outlives its last heartbeat",
@@ -42,7 +43,7 @@ public final class Naming {
     private final ServiceReader reader;
     private final RegistryWrites writes;
 
-    /// A service in lists. The names are those of Nacos' API.
+    /// The summary of a service in a list of services. The field names are those of Nacos' API.
     public record Summary(String name, String groupName, long clusterCount, int ipCount, long healthyInstanceCount) {}
 
     public Naming(ProtocolContext context, InstantSource clock) {
@@ -52,9 +53,9 @@ public final class Naming {
         this.writes = new RegistryWrites(context);
     }
 
-    /// Returns the instances of a service that are enabled.
+    /// Returns the enabled instances of a service.
     ///
-    /// @param clusters names separated by commas; empty for all
+    /// @param clusters comma-separated cluster names; empty for all clusters
     public CompletableFuture<ServiceInfo> instances(
             Caller caller, ServiceId service, String clusters, boolean isHealthyOnly) {
         return reader.instances(caller, service, clusters, isHealthyOnly);
@@ -70,7 +71,8 @@ public final class Naming {
                 .toList();
     }
 
-    /// Fails with `NOT_FOUND` if there is no instance with this address and cluster.
+    /// Returns the instance with the given address and cluster. The future fails with `NOT_FOUND`
+    /// if there is none.
     public CompletableFuture<Instance> instance(Caller caller, ServiceId service, Instance address) {
         return reader.latest(
                 caller,
@@ -93,7 +95,9 @@ public final class Naming {
                         all -> all.stream().map(ServiceId::namespace).distinct().toList());
     }
 
-    /// @param services as [#services] has returned them
+    /// Returns a summary of each service. It does not check the permission for each service.
+    ///
+    /// @param services services that [#services] has returned for this caller
     public CompletableFuture<List<Summary>> summaries(Caller caller, List<ServiceId> services) {
         return reader.latest(
                 caller,
@@ -114,7 +118,7 @@ public final class Naming {
 
     public CompletableFuture<Void> register(Caller caller, ServiceId service, Instance instance) {
         var registered = Instances.registered(service, instance);
-        // The member grants the lease itself, so it must not do that for a client that is refused then.
+        // Check the permission first, so that no lease is granted to a client whose registration will be refused.
         registry.require(caller, toWrite(service));
         long ttlSeconds = Math.clamp(Math.ceilDiv(instance.getInstanceHeartBeatTimeOut(), 1000L), 1, TTL_SECONDS_MAX);
         var lease = instance.isEphemeral() ? writes.grant(caller, ttlSeconds) : CompletableFuture.completedFuture(0L);
@@ -125,7 +129,7 @@ public final class Naming {
                         registered, Instances.state(instance), id, RegistryOperation.ANY))));
     }
 
-    /// Takes a heartbeat.
+    /// Handles a heartbeat by renewing the lease of the instance.
     ///
     /// @return whether the instance is still registered
     public CompletableFuture<Boolean> renew(Caller caller, ServiceId service, Instance address) {
@@ -139,7 +143,7 @@ public final class Naming {
 
     private CompletableFuture<Boolean> renew(ServiceInstance instance) {
         if (instance.lease() == 0) {
-            // One that is overdue has lost its lease, and needs a new one.
+            // An overdue instance has lost its lease, and must register again to get a new lease.
             return CompletableFuture.completedFuture(!instance.isOverdue());
         }
         var result = new CompletableFuture<Boolean>();
@@ -153,7 +157,7 @@ public final class Naming {
         return result;
     }
 
-    /// Does nothing if there is no such instance.
+    /// Removes an instance. Does nothing if there is no such instance.
     public CompletableFuture<Void> deregister(Caller caller, ServiceId service, Instance address) {
         return change(
                 caller,
@@ -164,7 +168,7 @@ public final class Naming {
                         .toList());
     }
 
-    /// Changes an instance, whichever client has registered it. It keeps its lease.
+    /// Updates an instance, regardless of which client registered it. The instance keeps its lease.
     public CompletableFuture<Void> update(Caller caller, ServiceId service, Instance address, InstanceUpdate update) {
         return change(caller, service, view -> operations(existing(view, service, address), update));
     }
@@ -186,7 +190,7 @@ public final class Naming {
         InstanceState enabled = isHealthy ? InstanceState.UP : InstanceState.STARTING;
         Boolean isEnabled = update.isEnabled();
         if (isEnabled != null) {
-            // As an operator, so that the instance stays offline when its client registers it again.
+            // Use an operator's override, so that the instance stays disabled when its client registers it again.
             operations.add(new RegistryOperation.OverrideState(id, isEnabled ? enabled : InstanceState.DOWN));
         } else if (update.isHealthy() != null
                 && (before.state() == InstanceState.UP || before.state() == InstanceState.STARTING)) {
@@ -211,7 +215,8 @@ public final class Naming {
                         ErrorKind.NOT_FOUND, "the service has no instance with this ip, port and clusterName"));
     }
 
-    /// Instances of other protocols have other ids, so this compares what Nacos' clients see.
+    /// Finds an instance by host, port and cluster. The id cannot be used, because instances that
+    /// other protocols registered have ids of another form.
     private static Optional<Registered<ServiceInstance>> find(RegistryView view, ServiceId service, Instance address) {
         if (address.getIp().isBlank()) {
             throw new IllegalArgumentException("the parameter ip is missing");

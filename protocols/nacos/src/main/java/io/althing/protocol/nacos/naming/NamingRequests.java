@@ -29,9 +29,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Requests of Nacos' `NamingService`.
+/// Handles the gRPC requests of Nacos' `NamingService`: register, deregister, query, list and
+/// subscribe.
 public final class NamingRequests implements AutoCloseable {
-    /// @param clusters as [ServiceReader#instances] takes them
+    /// The key of a subscription to a service.
+    ///
+    /// @param clusters comma-separated cluster names; empty for all clusters
     private record Followed(ServiceId service, String clusters) {}
 
     private final ProtocolContext context;
@@ -71,12 +74,12 @@ public final class NamingRequests implements AutoCloseable {
                         this::subscribe));
     }
 
-    /// How many services clients follow.
+    /// Returns the number of subscriptions to services, summed over all connections.
     public int subscriptionCount() {
         return subscriptions.count();
     }
 
-    /// How many connections have registered instances.
+    /// Returns how many connections have registered instances.
     public int registrantCount() {
         return registrations.count();
     }
@@ -100,7 +103,9 @@ public final class NamingRequests implements AutoCloseable {
         };
     }
 
-    /// A client has one instance of a service, or those of its last batch.
+    /// Registers or deregisters an instance. This replaces all that the connection has registered
+    /// for the service: as in Nacos, a client has either one instance or the instances of its
+    /// latest batch.
     private CompletableFuture<InstanceResponse> changeInstance(Call<InstanceRequest> call) {
         InstanceRequest request = call.request();
         List<Instance> instances =
@@ -149,7 +154,8 @@ public final class NamingRequests implements AutoCloseable {
         String group = Objects.requireNonNullElse(request.getGroupName(), Constants.DEFAULT_GROUP);
         return reader.names(call.caller(), ServiceId.namespace(request.getNamespace()), group)
                 .thenApply(names -> {
-                    // Clients ask for all services with one huge page. The response budget limits its memory.
+                    // The page size is not capped, because clients fetch all services as one huge page. The
+                    // response budget limits the memory instead.
                     int size = Math.max(0, request.getPageSize());
                     return ServiceListResponse.buildSuccessResponse(
                             names.size(),

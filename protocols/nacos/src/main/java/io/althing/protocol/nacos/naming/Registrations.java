@@ -31,23 +31,24 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Instances that end with the connection of the client that has registered them. Each connection
-/// has a lease, which this member renews.
+/// Manages ephemeral instances, which are removed when the connection that registered them ends.
+/// Each connection has one lease, which this member renews.
 ///
-/// A client that connects again registers its instances again within about three seconds. They stay
-/// that long, so that subscribers notice nothing when a member fails or a connection breaks.
+/// A client that reconnects registers its instances again within about three seconds. The instances
+/// outlive the connection by longer than that, so subscribers notice nothing when a member fails or
+/// a connection breaks.
 final class Registrations implements AutoCloseable {
-    /// Instances of a member that fails end after this time, unless their clients register them at
-    /// another one. If its machine is gone, clients notice that after 17 s, and need some more to
-    /// connect and register.
+    /// The time to live of a connection's lease. If a member fails, its instances are removed after
+    /// this time, unless their clients register them at another member. If the member's machine is
+    /// gone, clients need 17 s to notice, and some more time to reconnect and register.
     private static final long TTL_SECONDS = 45;
 
     private static final long RENEWAL_SECONDS = 5;
 
-    /// From the end of a connection to that of its instances.
+    /// How long the instances of a connection are kept after the connection has ended.
     private static final long GRACE_SECONDS = 5;
 
-    /// Clients send something every 5 s.
+    /// A client that is silent for this long is probed. Healthy clients send something every 5 s.
     private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
     private static final int LEASES_PER_RENEWAL_MAX = 1_000;
@@ -56,7 +57,8 @@ final class Registrations implements AutoCloseable {
     private final Member member;
     private final RegistryWrites writes;
     private final Map<Connection, Registrant> registrants = new ConcurrentHashMap<>();
-    /// Ends the connection of a client that may not register its instances any more, and so ends them.
+    /// Watches the permissions of registered clients. If a client loses the permission to register
+    /// its instances, its connection is reset, which removes the instances.
     private final Subscriptions<ServiceId> guards = new Subscriptions<>();
 
     private final Future<?> renewals;
@@ -69,15 +71,16 @@ final class Registrations implements AutoCloseable {
                 context.timers().scheduleAtFixedRate(this::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
     }
 
-    /// The instances of a connection in a service.
+    /// The instances that one connection has registered for one service.
     ///
-    /// @param change the number of their last change
-    /// @param ids until that has succeeded, also those that it removes
+    /// @param change the sequence number of the latest change to these instances
+    /// @param ids the instances. Until the latest change has succeeded, this includes the instances
+    ///     that it removes
     private record Registered(long change, Set<InstanceId> ids) {
         static final Registered NONE = new Registered(0, Set.of());
     }
 
-    /// What one connection has registered. Its lock guards the fields.
+    /// The lease and the instances of one connection. The object's lock guards its fields.
     private static final class Registrant {
         @GuardedBy("this")
         private final Map<ServiceId, Registered> services = new HashMap<>();
@@ -88,11 +91,12 @@ final class Registrations implements AutoCloseable {
         @GuardedBy("this")
         private @Nullable CompletableFuture<Long> lease;
 
-        /// Begins to replace the instances in a service.
+        /// Records the start of a change that replaces the connection's instances of a service.
         ///
-        /// @param operations gets the removal of those that are not wanted any more, unless
-        ///     another connection has registered the same address since
-        /// @return the number of the change
+        /// @param operations the list to which this method adds a removal for each instance that is
+        ///     no longer wanted. A removal has no effect if another connection has since registered
+        ///     the same address
+        /// @return the sequence number of the change
         synchronized long begin(
                 ServiceId service, Set<InstanceId> wanted, long ownLease, List<RegistryOperation> operations) {
             Set<InstanceId> all = ids();
@@ -107,8 +111,9 @@ final class Registrations implements AutoCloseable {
             return changes;
         }
 
-        /// Notes that a change has succeeded, unless another one has begun. After one that has
-        /// failed, the next still removes what this one should have removed.
+        /// Records that a change has succeeded, unless a later change has begun. A failed change is
+        /// not recorded, so the next change still removes the instances that the failed change
+        /// should have removed.
         synchronized void succeeded(ServiceId service, Set<InstanceId> wanted, long change) {
             if (services.getOrDefault(service, Registered.NONE).change() != change) {
                 return;
@@ -126,15 +131,15 @@ final class Registrations implements AutoCloseable {
         }
     }
 
-    /// Registers instances in place of those that this connection has registered for the service.
+    /// Replaces the instances that this connection has registered for the service.
     ///
-    /// @param instances empty to remove them
+    /// @param instances the new instances; empty to deregister all
     CompletableFuture<Void> replace(Connection connection, Caller caller, ServiceId service, List<Instance> instances) {
         Registrant known = registrants.get(connection);
         if (known == null && instances.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        // The member grants the lease itself, so it must not do that for a client that is refused then.
+        // Check the permission first, so that no lease is granted to a client whose registration will be refused.
         var permission = ReadPermission.toWrite(RegistryView.serviceName(service.registryName()));
         if (permission.check(member.store().authorizer(), caller) instanceof Failure failure) {
             return CompletableFuture.failedFuture(RequestErrors.of(failure));
@@ -186,7 +191,8 @@ final class Registrations implements AutoCloseable {
         return registrant;
     }
 
-    /// The lease of a connection; another attempt if the last one failed.
+    /// Returns the lease of a connection. Grants a lease if there is none yet, or if the last
+    /// attempt failed.
     private CompletableFuture<Long> lease(Registrant registrant, Caller caller) {
         synchronized (registrant) {
             if (registrant.lease == null || registrant.lease.isCompletedExceptionally()) {
@@ -213,8 +219,8 @@ final class Registrations implements AutoCloseable {
         }
     }
 
-    /// A client whose lease has expired, because this member was cut off for example, connects
-    /// again and registers its instances once more.
+    /// Renews the leases, and resets each connection whose lease has expired, for example because
+    /// this member was cut off. The client then reconnects and registers its instances again.
     private void renew(List<Connection> connections, List<Long> leases) {
         member.keepAlive(leases, outcome -> {
             if (outcome instanceof Outcome.Answered<List<Long>>(var remaining)) {
@@ -230,21 +236,21 @@ final class Registrations implements AutoCloseable {
     private void end(Connection connection) {
         Registrant registrant = registrants.remove(connection);
         if (registrant == null || registrant.grantedLease() == null) {
-            // A lease that is granted in this moment expires by itself.
+            // A lease that is still being granted will expire by itself.
             return;
         }
         long lease = registrant.grantedLease();
         try {
             Background.schedule(context.timers(), () -> lose(lease), GRACE_SECONDS, TimeUnit.SECONDS);
         } catch (RejectedExecutionException _) {
-            // The member stops. The lease expires by itself.
+            // The member is stopping. The lease will expire by itself.
         }
     }
 
     private void lose(long lease) {
         var request = RegistryRequest.of(new RegistryOperation.LoseOwner(lease));
         member.write(request.command().onBehalfOf(RegistryWrites.MEMBER), _ -> {
-            // If it fails, the lease expires by itself.
+            // If this write fails, the lease will expire by itself.
         });
     }
 

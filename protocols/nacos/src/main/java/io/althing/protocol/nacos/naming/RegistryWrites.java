@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 
 /// Changes the instances of a service on behalf of a client.
 final class RegistryWrites {
-    /// Requests of the member itself.
+    /// The caller for requests that the member makes on its own behalf.
     static final Caller MEMBER = Caller.of(User.ROOT);
 
     private final Member member;
@@ -50,8 +50,9 @@ final class RegistryWrites {
         return result;
     }
 
-    /// Executes all operations or none. Creates the node if it is missing, for which the caller
-    /// needs no permission. Leaves out the removal of instances that do not exist.
+    /// Executes the operations atomically. Creates the node if it is missing, for which the caller
+    /// needs no permission. An operation on an instance that does not exist, such as a removal, is
+    /// skipped.
     CompletableFuture<Void> write(Caller caller, String node, List<RegistryOperation> operations) {
         if (operations.isEmpty()) {
             return CompletableFuture.completedFuture(null);

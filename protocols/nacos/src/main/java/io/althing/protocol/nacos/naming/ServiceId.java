@@ -3,19 +3,19 @@ package io.althing.protocol.nacos.naming;
 import com.alibaba.nacos.api.common.Constants;
 import org.jspecify.annotations.Nullable;
 
-/// A service as Nacos names it.
+/// Identifies a service in Nacos' terms.
 ///
-/// @param namespace `public` for the public one
+/// @param namespace the Nacos namespace; `public` for the public namespace
 public record ServiceId(String namespace, String group, String name) {
     private static final String SEPARATOR = Constants.SERVICE_INFO_SPLITER;
 
-    /// The service of a request.
+    /// Parses the service that a request names.
     ///
-    /// @param namespace null or empty for the public one
-    /// @param group null or empty for the default group
-    /// @param name may have the group in front: `group@@name`
-    /// @throws IllegalArgumentException if there is no name, or an `@` could be taken for a part of
-    ///     the separator. Nacos refuses such names, too
+    /// @param namespace the Nacos namespace; null or empty for the public namespace
+    /// @param group the group; null or empty for the default group
+    /// @param name the service name, optionally prefixed with the group as in `group@@name`
+    /// @throws IllegalArgumentException if the name is empty, or if an `@` could be mistaken for a
+    ///     part of the separator. Nacos refuses such names too
     public static ServiceId of(@Nullable String namespace, @Nullable String group, @Nullable String name) {
         String given = name == null ? "" : name;
         int end = given.indexOf(SEPARATOR);
@@ -37,7 +37,7 @@ public record ServiceId(String namespace, String group, String name) {
         return given == null || given.isBlank() ? Constants.DEFAULT_NAMESPACE_ID : given;
     }
 
-    /// The service that has this name in the registry.
+    /// Parses the name that a service has in the registry. This is the inverse of [#registryName].
     static ServiceId ofRegistry(String name) {
         String[] parts = name.split(SEPARATOR, -1);
         return parts.length == 3
@@ -45,15 +45,16 @@ public record ServiceId(String namespace, String group, String name) {
                 : new ServiceId(Constants.DEFAULT_NAMESPACE_ID, Constants.DEFAULT_GROUP, name);
     }
 
-    /// Its name in the registry. That of a service in the public namespace and the default group is
-    /// the same for Consul's clients, DNS and the SDK.
+    /// Returns the name of this service in the registry. A service in the public namespace and the
+    /// default group keeps its plain name, so Consul's clients, DNS and the SDK find it under the
+    /// same name.
     String registryName() {
         return namespace.equals(Constants.DEFAULT_NAMESPACE_ID) && group.equals(Constants.DEFAULT_GROUP)
                 ? name
                 : String.join(SEPARATOR, namespace, group, name);
     }
 
-    /// As instances name their service.
+    /// Returns `group@@name`, the form in which a Nacos instance names its service.
     public String groupedName() {
         return group + SEPARATOR + name;
     }

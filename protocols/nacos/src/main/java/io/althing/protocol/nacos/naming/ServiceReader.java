@@ -30,7 +30,7 @@ import java.util.function.LongSupplier;
 
 /// Reads services for Nacos' clients.
 final class ServiceReader {
-    /// Clients read a service again after this time if they have heard nothing.
+    /// Clients read a service again after this time if they have received no notification.
     private static final long CACHE_MILLIS = 10_000;
 
     private final StateAccess<RegistryRequest> access;
@@ -44,8 +44,8 @@ final class ServiceReader {
         this.clock = clock;
     }
 
-    /// Reads once everything is applied that was committed before. Without a leader this member
-    /// responds with its own state: old addresses are better than none.
+    /// Reads the registry linearizably. If that fails, for example because there is no leader,
+    /// reads this member's local state instead: stale addresses are better than none.
     <T> CompletableFuture<T> latest(Caller caller, ReadPermission permission, Function<RegistryView, T> read) {
         Function<KeyspaceView, T> ofKeys = read.compose(RegistryView::new);
         return access.read(caller, permission, ofKeys)
@@ -56,17 +56,17 @@ final class ServiceReader {
         return ReadPermission.of(RegistryView.serviceName(service.registryName()));
     }
 
-    /// Returns the instances of a service that are enabled.
+    /// Returns the enabled instances of a service.
     ///
-    /// @param clusters names of clusters, separated by commas; empty for all
+    /// @param clusters comma-separated cluster names; empty for all clusters
     CompletableFuture<ServiceInfo> instances(Caller caller, ServiceId service, String clusters, boolean isHealthyOnly) {
         return latest(caller, permission(service), registry -> read(registry, service, clusters, isHealthyOnly));
     }
 
-    /// Sends the instances of a service now and whenever they change: a client that subscribes once more
-    /// on a new connection ignores the response.
+    /// Pushes the instances of a service to the client now and whenever they change. The first push
+    /// is needed because a client that subscribes again on a new connection ignores the response.
     ///
-    /// @param onEnd runs if the caller has lost the permission, or the member stops
+    /// @param onEnd runs if the caller loses the permission, or the member stops
     Subscription follow(Call<?> call, ServiceId service, String clusters, Executor executor, Runnable onEnd) {
         access.requireWatch(call.caller());
         var notifier = new ChangeNotifier(call.connection(), executor, () -> {
@@ -90,7 +90,7 @@ final class ServiceReader {
     }
 
     private ServiceInfo read(RegistryView registry, ServiceId service, String clusters, boolean isHealthyOnly) {
-        // Before the read: clients ignore a list that is older than theirs.
+        // Take the timestamp before the read, because clients ignore a list that is older than the list they have.
         long now = clock.millis();
         Set<String> wanted = clusters.isBlank() ? Set.of() : Set.copyOf(List.of(clusters.split(",", -1)));
         List<Instance> hosts = new ArrayList<>();
@@ -114,7 +114,7 @@ final class ServiceReader {
         return info;
     }
 
-    /// Returns the names of the services in a group that the caller may read, in order.
+    /// Returns the sorted names of the services in a group that the caller may read.
     CompletableFuture<List<String>> names(Caller caller, String namespace, String group) {
         return services(caller)
                 .thenApply(all -> all.stream()

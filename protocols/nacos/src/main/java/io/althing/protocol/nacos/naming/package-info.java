@@ -1,4 +1,4 @@
-/// The service registry, as Nacos' clients see it.
+/// Lets Nacos' clients register, look up and subscribe to services in the registry.
 @NullMarked
 package io.althing.protocol.nacos.naming;
 

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
-/// Requests and responses of Nacos' API in JSON.
+/// Converts the requests and responses of Nacos' API from and to JSON.
 public final class Messages {
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -24,12 +24,16 @@ public final class Messages {
 
     private Messages() {}
 
-    /// @throws IllegalArgumentException if the body does not describe this class
+    /// Parses the JSON body of a payload.
+    ///
+    /// @throws IllegalArgumentException if the body is not valid JSON for this class
     public static <T> T read(Payload payload, Class<T> type) {
         return read(payload.body().toStringUtf8(), type);
     }
 
-    /// @throws IllegalArgumentException if the text does not describe this class
+    /// Parses a JSON text.
+    ///
+    /// @throws IllegalArgumentException if the text is not valid JSON for this class
     public static <T> T read(String json, Class<T> type) {
         try {
             new Expansion().countJson(json);
@@ -49,13 +53,13 @@ public final class Messages {
         return json;
     }
 
-    /// The payload for a request or response of Nacos' API.
+    /// Wraps a request or response of Nacos' API in a gRPC payload.
     public static Payload payload(Object message) {
         return new Payload(
                 message.getClass().getSimpleName(), "", Map.of(), UnsafeByteOperations.unsafeWrap(json(message)));
     }
 
-    /// The JSON of a value, such as a message, a map, or a text.
+    /// Encodes a value, such as a message, a map or a string, as JSON.
     public static byte[] json(Object value) {
         try {
             return JSON.writeValueAsBytes(value);
@@ -64,7 +68,8 @@ public final class Messages {
         }
     }
 
-    /// The id of the request that a response belongs to; empty if it has none.
+    /// Returns the id of the request that a response answers, or an empty string if the response
+    /// has no id.
     public static String requestId(Payload response) {
         try {
             return JSON.readTree(counted(response)).path("requestId").asText("");

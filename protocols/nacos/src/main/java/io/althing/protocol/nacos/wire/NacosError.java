@@ -7,12 +7,13 @@ import io.althing.platform.error.RequestException;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 
-/// Errors as Nacos' clients know them: a number that is close to the status codes of HTTP, and a
-/// text.
+/// An error in the form that Nacos' clients expect: a numeric code, similar to an HTTP status, and
+/// a message.
 public record NacosError(int code, String text) {
     private static final System.Logger LOG = System.getLogger(NacosError.class.getName());
 
-    /// @param error what a future or a handler failed with
+    /// Translates the failure of a handler or of its future. An unexpected failure is logged, and
+    /// the client gets only a generic message.
     public static NacosError of(Throwable error) {
         Throwable cause = error;
         while (cause instanceof CompletionException && cause.getCause() != null) {

@@ -19,8 +19,9 @@ import java.util.TreeMap;
 
 /// Reads and writes [Payload]s in protobuf's format.
 ///
-/// The classes for it in Nacos' API come from an old generator, whose code a message can keep busy
-/// for minutes. All fields of this message are texts, bytes, or messages of such fields.
+/// Nacos' own generated classes are not used. They come from an old generator, and a crafted
+/// message can keep their parser busy for minutes. Parsing by hand is simple, because all fields
+/// are strings, bytes, or messages of such fields.
 public final class PayloadMarshaller implements MethodDescriptor.Marshaller<Payload> {
     private static final int METADATA = 2;
     private static final int BODY = 3;
@@ -37,7 +38,8 @@ public final class PayloadMarshaller implements MethodDescriptor.Marshaller<Payl
     /// The body is a message of the type `google.protobuf.Any`.
     private static final int VALUE_OF_ANY = 2;
 
-    /// Clients send about ten headers, and their other messages have fewer fields.
+    /// The maximum number of fields in one message, where each header counts as a field. Clients
+    /// send about ten headers.
     @Limit(of = "headers of a request of Nacos over gRPC")
     private static final int FIELDS_MAX = 256;
 
@@ -97,7 +99,8 @@ public final class PayloadMarshaller implements MethodDescriptor.Marshaller<Payl
         }
     }
 
-    /// The fields of a message that are texts, bytes or messages, by number.
+    /// The length-delimited fields of a protobuf message (strings, bytes and nested messages), by
+    /// field number.
     private record Fields(Map<Integer, List<ByteString>> values) {
         static Fields read(CodedInputStream in) throws IOException {
             Map<Integer, List<ByteString>> values = new HashMap<>();
@@ -120,7 +123,8 @@ public final class PayloadMarshaller implements MethodDescriptor.Marshaller<Payl
             return values.getOrDefault(field, List.of());
         }
 
-        /// The last one counts, as protobuf has it.
+        /// Returns the last value of a field, or empty bytes if it is absent. In protobuf, the last
+        /// value wins if a field occurs several times.
         ByteString last(int field) {
             return all(field).isEmpty() ? ByteString.EMPTY : all(field).getLast();
         }

@@ -1,4 +1,4 @@
-/// Messages and error codes of Nacos' protocol.
+/// Encodes and decodes the messages and error codes of Nacos' protocol.
 @NullMarked
 package io.althing.protocol.nacos.wire;
 

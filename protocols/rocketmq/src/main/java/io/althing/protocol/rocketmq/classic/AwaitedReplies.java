@@ -18,8 +18,9 @@ import io.althing.protocol.rocketmq.remoting.RemotingRequest;
 import java.util.HashMap;
 import java.util.stream.Stream;
 
-/// Request-reply. A consumer may be connected to another member than the producer that waits for it, so its
-/// reply goes into a topic. The connection of a producer follows that topic from its first request on.
+/// Forwards replies to a producer that uses RocketMQ's request-reply pattern. The replying consumer
+/// may be connected to another member than the waiting producer, so replies are written to a topic.
+/// The producer's connection watches that topic from its first request on.
 final class AwaitedReplies {
     static final Topic TOPIC = new Topic(ClassicNames.CLUSTER + "_REPLY_TOPIC", TopicType.ANY, 1, 600_000, 64 << 20);
 
@@ -32,7 +33,7 @@ final class AwaitedReplies {
     private final Subscription changes;
     private volatile boolean hasEnded;
 
-    /// For the thread of the connection only.
+    /// The offset of the next reply to read. Accessed only on the connection's sequential executor.
     private long next;
 
     private AwaitedReplies(ClassicCall call, String client, ProtocolContext context) {
@@ -51,7 +52,8 @@ final class AwaitedReplies {
                         Observer.of(end -> connection.inOrder.execute(() -> passOn(end)), _ -> hasEnded = true));
     }
 
-    /// Lets a connection get the replies that name a client.
+    /// Makes sure that the connection of the call receives the replies addressed to the given
+    /// client id.
     static void await(ClassicCall call, String client, ProtocolContext context) {
         AwaitedReplies known = call.connection().replies;
         if (known == null || known.hasEnded || !known.client.equals(client)) {
@@ -74,7 +76,7 @@ final class AwaitedReplies {
                     .filter(each -> client.equals(each.message().properties().get(ClassicProperties.REPLY_TO)))
                     .forEach(this::tell);
         }
-        // The topic may have been deleted and created again.
+        // The topic may have been deleted and created again, which resets its offsets.
         next = Math.min(next, access.readNow(AwaitedReplies::end));
     }
 

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 
 /// Finds the addresses at which classic clients reach the members. Thread-safe.
 public final class BrokerAddresses {
-    /// A client waits for a route for 3 s.
+    /// How long to wait for the health of the members. It must be well below the 3 s that a client
+    /// waits for a route.
     private static final long HEALTH_WAIT_MILLIS = 500;
 
     private record Peer(long id, String address) {}
@@ -28,8 +29,10 @@ public final class BrokerAddresses {
     private final String ownAddress;
     private final Map<String, String> advertised;
 
-    /// @param ownAddress `host:port` of this member or of a load balancer; empty if it is not set
-    /// @param advertised `host:port` by the name of the member; empty if it is not set
+    /// @param ownAddress the `host:port` of this member or of a load balancer; empty if it is not
+    ///     configured
+    /// @param advertised the `host:port` of each member, by member name; empty if it is not
+    ///     configured
     public BrokerAddresses(ProtocolContext context, String ownAddress, Map<String, String> advertised) {
         this.context = context;
         this.member = context.member();
@@ -37,7 +40,10 @@ public final class BrokerAddresses {
         this.advertised = Map.copyOf(advertised);
     }
 
-    /// @param local the address that the client has connected to
+    /// Returns the `host:port` at which a client reaches this member.
+    ///
+    /// @param local the address that the client has connected to, which is used if no address is
+    ///     configured
     String own(InetSocketAddress local) {
         return ownAddress.isEmpty()
                 ? advertised.getOrDefault(member.status().name(), NetUtil.toSocketAddressString(local))
@@ -71,7 +77,7 @@ public final class BrokerAddresses {
         return addresses;
     }
 
-    /// Returns the other members; none if their addresses are not known.
+    /// Returns the other voting members, or an empty list if their addresses are not known.
     private List<Peer> peers(int port) {
         if (advertised.isEmpty() && !ownAddress.isEmpty()) {
             // Behind NAT or a load balancer, clients cannot reach the hosts of the client URLs.

@@ -13,8 +13,8 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 
-/// Finds out on whose behalf a classic client acts: by the signature of each request, or by the certificate
-/// of its connection.
+/// Identifies the user behind a classic client's request, from the signature of the request or from
+/// the certificate of the connection.
 final class ClassicAuthenticator {
     static final RouteAccess ACCESS = RouteAccess.USER;
 
@@ -28,7 +28,8 @@ final class ClassicAuthenticator {
         this.authentication = context.authentication("rocketmq");
     }
 
-    /// Also charges the request to the caller.
+    /// Returns the caller of a request, and counts the request towards the caller's usage. Throws
+    /// if the caller is not admitted.
     Caller require(RemotingFrame request, ClientConnection client) {
         Caller caller = member.store().auth().isEnabled() && request.fields().containsKey(SIGNATURE)
                 ? signer(request)

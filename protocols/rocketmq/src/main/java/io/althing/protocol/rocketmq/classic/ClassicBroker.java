@@ -24,9 +24,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Passes each request of a classic client to the class that serves it.
+/// Dispatches each request of a classic client to its handler, and tracks the open connections.
 public final class ClassicBroker {
-    /// Clients send a heartbeat every 30 s.
+    /// A connection that is silent for this long is closed. Healthy clients send a heartbeat every
+    /// 30 s.
     @Limit(of = "idle connection of a classic client", unit = Limit.Unit.SECONDS, beyond = "it is closed")
     private static final int IDLE_SECONDS_MAX = 120;
 
@@ -34,7 +35,8 @@ public final class ClassicBroker {
     final ClassicAuthenticator authenticator;
     final Set<ClassicConnection> connections = ConcurrentHashMap.newKeySet();
 
-    /// The memory of the requests that closed connections have left, and that have not begun.
+    /// The memory, in bytes, of the requests that are still queued although their connections have
+    /// closed.
     final AtomicLong abandonedBytes = new AtomicLong();
 
     private final LongAdder requests = new LongAdder();
@@ -128,7 +130,7 @@ public final class ClassicBroker {
         return requests.sum();
     }
 
-    /// Returns how many requests the cluster could not serve.
+    /// Returns how many requests have failed because the cluster was unavailable or busy.
     public long errors() {
         return errors.sum();
     }

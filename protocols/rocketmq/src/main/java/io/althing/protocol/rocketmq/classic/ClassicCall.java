@@ -12,9 +12,10 @@ import io.althing.protocol.rocketmq.remoting.ClassicNames;
 import io.althing.protocol.rocketmq.remoting.RemotingFrame;
 import io.althing.store.auth.Caller;
 
-/// A request with its caller and its connection.
+/// A request of a classic client, together with its caller and its connection.
 record ClassicCall(RemotingFrame request, Caller caller, ClassicConnection connection) {
-    /// Returns the permission to read a topic. The retries of a group belong to its consumers.
+    /// Returns the permission needed to read a topic. The retry topic of a group may also be read
+    /// by anyone who may consume as that group.
     static ReadPermission toRead(String topic) {
         return ClassicNames.groupOfRetries(topic) instanceof String group
                 ? toConsumeAs(group).or(MessagingAccess.toRead(topic))
@@ -25,7 +26,7 @@ record ClassicCall(RemotingFrame request, Caller caller, ClassicConnection conne
         return ReadPermission.toWrite(MessagingNames.permissionOfGroup(group));
     }
 
-    /// Returns the permission to see a topic, its queues and their offsets.
+    /// Returns the permission needed to see a topic, its queues and their offsets.
     static ReadPermission toSeeTopic(String topic) {
         return toRead(topic)
                 .or(MessagingAccess.toSend(topic))
@@ -36,14 +37,15 @@ record ClassicCall(RemotingFrame request, Caller caller, ClassicConnection conne
         return ReadPermission.of(MessagingNames.permissionOfGroup(group)).or(toConsumeAs(group));
     }
 
-    /// Returns a topic for reads. That of retries is stored only with its first message, but consumers read it
-    /// from their start. So is that of replies.
+    /// Looks up a topic for reading, and refuses the request if it does not exist. Retry topics and
+    /// the reply topic count as existing: they are stored only with their first message, but
+    /// clients read them before that.
     static Topic topic(MessagingReader reader, String name) {
         boolean isImplied = ClassicNames.groupOfRetries(name) != null || name.equals(AwaitedReplies.TOPIC.name());
         return isImplied && reader.topic(name) == null ? Topic.of(name, TopicType.ANY) : reader.requireTopic(name);
     }
 
-    /// Refuses the request if there is no such queue.
+    /// Returns the state of a queue, and refuses the request if there is no such queue.
     static QueueState queue(MessagingReader reader, String topic, int queue) {
         if (queue < 0 || queue >= topic(reader, topic).queues()) {
             throw MessagingRefusal.NO_SUCH_QUEUE.because("the topic " + topic + " has no queue " + queue);

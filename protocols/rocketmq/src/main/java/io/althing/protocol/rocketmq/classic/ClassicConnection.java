@@ -34,13 +34,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The connection of a classic client. Its requests begin in their order, on a thread that may block, because
-/// signatures and decompression take milliseconds. Their responses leave in any order.
+/// The connection of a classic client. Its requests start in the order of their arrival, on a
+/// thread that may block, because checking signatures and decompressing take milliseconds.
+/// Responses may be sent in any order.
 final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame> {
     @Limit(of = "open requests of a classic client")
     private static final int OPEN_MAX = 20_000;
 
-    /// An estimate of the memory of an open request, without its texts and its body.
+    /// The estimated memory of an open request, excluding its strings and its body.
     private static final int REQUEST_BYTES = 1_024;
 
     private static final int FIELD_BYTES = 128;
@@ -51,39 +52,42 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
             beyond = "they are dropped")
     private static final int ABANDONED_BYTES_MAX = 16 << 20;
 
-    /// The last offsets of a consumer that stops take less. They are never dropped.
+    /// If a closed connection has at most this many bytes of queued requests, they are always
+    /// served. This covers the final offset commits of a consumer that stops.
     private static final int FEW_BYTES = 256 << 10;
 
     private static final long TURN_NANOS = 1_000_000;
 
     final Channel channel;
 
-    /// The consumers of the client, by their group.
+    /// The client's consumers, by consumer group.
     final Map<String, GroupSession> groups = new ConcurrentHashMap<>();
 
-    /// The producers of the client, by their group.
+    /// The client's producers, by producer group.
     final Map<String, ClassicProducer> producers = new ConcurrentHashMap<>();
 
     final Set<WaitingCall<?>> waitingPulls = ConcurrentHashMap.newKeySet();
     final ConsumerLease lease;
     final Executor inOrder;
 
-    /// Null until a producer waits for a reply. For [#inOrder] only.
+    /// Forwards replies to this client. It is null until a producer waits for a reply. Accessed
+    /// only on [#inOrder].
     @Nullable
     AwaitedReplies replies;
 
-    /// Completes with the last write of an offset, which clients do not wait for.
+    /// Completes when the latest offset commit has been written. Clients do not wait for their
+    /// commits, so later reads of offsets wait for this future.
     volatile CompletableFuture<?> lastCommit = CompletableFuture.completedFuture(null);
 
     private final ClassicBroker broker;
     private final ClientConnection client;
 
-    /// The memory of the requests that have not begun.
+    /// The memory, in bytes, of the requests that are queued and have not started.
     private final AtomicLong waitingBytes = new AtomicLong();
 
     private volatile boolean dropsRequests;
 
-    /// For the event loop only.
+    /// The number of requests without a response. Accessed only on the event loop.
     private int open;
 
     ClassicConnection(ClassicBroker broker, ClientConnection client, Channel channel) {
@@ -96,8 +100,10 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         channel.closeFuture().addListener(_ -> disconnected());
     }
 
-    /// Clients disconnect right after requests that have no response, so these are still served.
-    /// But the server no longer counts their memory, and they no longer wait for their user's rate.
+    /// Decides whether the queued requests of a closed connection are served or dropped. They are
+    /// normally served, because clients disconnect right after sending one-way requests. But the
+    /// memory limits and the user's rate limit no longer apply to them. So a large backlog is
+    /// dropped if the user is being throttled, or if too many such requests are queued overall.
     private void disconnected() {
         long left = waitingBytes.get();
         boolean isTooMuch = broker.abandonedBytes.addAndGet(left) > ABANDONED_BYTES_MAX;
@@ -148,12 +154,14 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
                         .thenAcceptAsync(reply -> respond(request, heldBytes, reply), channel.eventLoop())
                         .whenComplete((_, _) -> memory.close())));
         if (System.nanoTime() - startNanos > TURN_NANOS) {
-            // A virtual thread keeps its processor until it waits, and all others share a few.
+            // Yield after a long turn. A virtual thread keeps its carrier thread until it waits, and all virtual
+            // threads share a few carriers.
             LockSupport.parkNanos(1);
         }
     }
 
-    /// Counts a reply while it waits for the event loop. From then on, it counts for the connection.
+    /// Reserves memory for a large reply while it waits for the event loop. After that, the reply
+    /// counts towards the memory of the connection.
     private static RemotingReply reserved(RemotingReply reply, ResponseBudget.Reservation memory) {
         try {
             if (reply.body().length() > REQUEST_BYTES) {
@@ -178,7 +186,8 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         }
     }
 
-    /// Counts memory that outlasts its request; a negative number gives it back. Any thread.
+    /// Charges the connection for memory that outlives a request. A negative number releases
+    /// memory. Any thread may call this method.
     void keep(long bytes) {
         if (bytes != 0 && channel.isActive()) {
             channel.eventLoop().execute(() -> hold(0, bytes));
@@ -200,12 +209,12 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         }
         var sent = channel.writeAndFlush(RemotingCodec.encode(request.response(reply)));
         if (request.code() == RemotingRequest.ROUTE.code && reply.result() == RemotingResult.UNAVAILABLE) {
-            // A client asks another name server only when it has lost its connection.
+            // Close the connection, because only that makes the client try another name server.
             sent.addListener(ChannelFutureListener.CLOSE);
         }
     }
 
-    /// Sends a request that has no response. Any thread.
+    /// Sends a one-way request to the client. Any thread may call this method.
     void tell(int code, Map<String, String> fields, Bytes body) {
         Channels.logFailure(channel.writeAndFlush(RemotingCodec.encode(RemotingFrame.oneWay(code, fields, body))));
     }
@@ -219,7 +228,8 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         }
     }
 
-    /// Runs after the last request has begun.
+    /// Releases the subscriptions and the lease of a closed connection. Runs after its last request
+    /// has started.
     private void closed() {
         broker.connections.remove(this);
         if (replies != null) {
@@ -227,7 +237,7 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
         }
         waitingPulls.forEach(WaitingCall::cancel);
         groups.values().forEach(GroupSession::close);
-        // The other consumers take over when the lease ends, and must find the last offsets.
+        // Wait for the last commit. Other consumers take over when the lease ends, and must see the final offsets.
         Background.logFailure(lastCommit.whenComplete((_, _) -> lease.close()));
     }
 }

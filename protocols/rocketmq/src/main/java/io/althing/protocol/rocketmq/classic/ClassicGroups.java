@@ -27,8 +27,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/// The members of consumer groups, and their locks. Both are replicated, so consumers at different members of
-/// the cluster share the queues correctly.
+/// Handles the requests about the membership of consumer groups and their queue locks. Both are
+/// replicated, so consumers that are connected to different cluster members divide the queues
+/// correctly.
 final class ClassicGroups {
     private final MessagingAccess access;
     private final StateAccess<MessagingRequest> state;
@@ -42,7 +43,7 @@ final class ClassicGroups {
         JsonObject body = RemotingJson.read(call.request().body().array());
         for (JsonObject producer : RemotingJson.objects(body, "producerDataSet")) {
             String group = RemotingJson.text(producer, "groupName");
-            // Each client has this one for its own use.
+            // Every client has this internal group for its own use.
             if (!group.equals("CLIENT_INNER_PRODUCER")) {
                 ClassicProducer.register(call, group, access);
             }
@@ -58,8 +59,8 @@ final class ClassicGroups {
                 .thenApply(_ -> RemotingReply.OK);
     }
 
-    /// Writes only if the consumer is new, has changed, or has lost its lease. A refusal does not keep the
-    /// other consumers of the client from joining.
+    /// Adds a consumer to its group. Writes only if the consumer is new, has changed, or has lost
+    /// its lease. If this consumer is refused, the client's other consumers can still join.
     private CompletableFuture<?> join(ClassicCall call, String client, JsonObject consumer) {
         String group = RemotingJson.text(consumer, "groupName");
         var wanted = new HashMap<String, Wanted>();
@@ -77,7 +78,7 @@ final class ClassicGroups {
                 RemotingJson.text(consumer, "messageModel").equalsIgnoreCase("BROADCASTING"),
                 filters);
         member.validate();
-        // The session keeps the id, even if the consumer is refused later.
+        // Validate the ids now, because the session keeps them even if the join is refused later.
         new OffsetOperation.JoinGroup(group, client, member, 0).validate();
         if (!access.may(call.caller(), ClassicCall.toConsumeAs(group))) {
             return CompletableFuture.failedFuture(RequestErrors.of(Failure.PERMISSION_DENIED));
@@ -128,7 +129,7 @@ final class ClassicGroups {
         String group = call.request().text("consumerGroup");
         return access.read(call.caller(), ClassicCall.toSeeGroup(group), reader -> {
             List<String> ids = new OffsetReader(reader).memberIds(group);
-            // After an error a consumer keeps its queues.
+            // Return an error instead of an empty list, because a consumer keeps its queues after an error.
             return ids.isEmpty()
                     ? RemotingResult.ERROR.reply("no consumer of the group " + group + " is connected")
                     : RemotingReply.ofJson(Map.of("consumerIdList", ids));

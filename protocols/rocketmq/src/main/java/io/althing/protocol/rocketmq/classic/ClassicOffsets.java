@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Where queues begin and end, and where groups are in them.
+/// Handles the requests about offsets: the first and last offsets of a queue, and the committed
+/// offsets of consumer groups.
 final class ClassicOffsets {
     private final MessagingAccess access;
 
@@ -21,8 +22,9 @@ final class ClassicOffsets {
         this.access = access;
     }
 
-    /// A group without an offset begins at 0 while a queue has its first message, as in RocketMQ. Otherwise
-    /// the consumer decides.
+    /// Returns the committed offset of a group in a queue. As in RocketMQ, a group without an
+    /// offset gets 0 if the queue still has its first message. Otherwise it gets `NOT_FOUND`, and
+    /// the consumer decides where to start.
     CompletableFuture<RemotingReply> read(ClassicCall call) {
         String group = call.request().text("consumerGroup");
         String topic = ClassicNames.topic(call.request());
@@ -45,7 +47,8 @@ final class ClassicOffsets {
                 }));
     }
 
-    /// Clients repeat this every 5 s, so an offset that has not changed is not written.
+    /// Commits the offset of a group in a queue. Clients repeat this request every 5 s, so an
+    /// unchanged offset is not written.
     CompletableFuture<RemotingReply> commit(ClassicCall call) {
         String group = call.request().text("consumerGroup");
         String topic = ClassicNames.topic(call.request());

@@ -20,7 +20,8 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.Map;
 
-/// A producer that is asked about the transactions of its group.
+/// A connected classic producer, which the server can ask for the outcome of the transactional
+/// messages of its producer group.
 record ClassicProducer(String group, Caller caller, ClassicConnection connection, MessagingAccess access)
         implements ConnectedProducers.Producer {
     private static final String TRANSACTION = "classic-";
@@ -28,10 +29,11 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
     @Limit(of = "producer groups, and consumer groups, of a classic client")
     static final int GROUPS_MAX = 1_000;
 
-    /// An estimate of its memory.
+    /// The estimated memory of one registered producer.
     static final int BYTES = 1_024;
 
-    /// Lets a client be asked from now on.
+    /// Registers the client as a producer of the group, so that it can be asked about the group's
+    /// transactions from now on.
     static ClassicProducer register(ClassicCall call, String group, MessagingAccess access) {
         var producer = new ClassicProducer(
                 MessagingNames.checkText("producer group", group, 255), call.caller(), call.connection(), access);
@@ -43,7 +45,9 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
         return producer;
     }
 
-    /// @param number by which clients name a transaction
+    /// Returns the id under which a transactional message is stored.
+    ///
+    /// @param number the number by which classic clients identify the transaction
     static String transactionId(long number) {
         return TRANSACTION + number;
     }
@@ -58,7 +62,8 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
         return access.mayWrite(caller, topic);
     }
 
-    /// It cannot know the transactions of other groups.
+    /// Always returns false, because a classic producer cannot answer for the transactions of other
+    /// producer groups.
     @Override
     public boolean sendsTo(String topic) {
         return false;
@@ -67,7 +72,7 @@ record ClassicProducer(String group, Caller caller, ClassicConnection connection
     @Override
     public void ask(PreparedMessage prepared) {
         if (!prepared.id().matches(TRANSACTION + "\\d{1,18}")) {
-            // A client of gRPC has chosen the id of this group as its own.
+            // This is not a classic transaction: a gRPC client uses the id of this group as its client id.
             return;
         }
         var number = new PhysicalOffset(Long.parseLong(prepared.id().substring(TRANSACTION.length())));

@@ -31,7 +31,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Messages by offset. A request waits until there are some, if its client allows that.
+/// Handles pull requests, which read messages by offset. If there are no new messages and the
+/// client allows it, the request waits for them.
 final class ClassicPulls {
     private static final int COMMITS = 1;
     private static final int MAY_WAIT = 2;
@@ -40,7 +41,8 @@ final class ClassicPulls {
     private static final int MESSAGES_MAX = 1_000;
     private static final long WAIT_MILLIS_MAX = 60_000;
 
-    /// The languages whose clients drop messages with other tags. The client for Go does not.
+    /// The languages whose clients themselves discard messages with non-matching tags. The Go
+    /// client does not.
     private static final Set<String> CHECKING_TAGS = Set.of("JAVA", "CPP");
 
     private final ProtocolContext context;
@@ -66,7 +68,7 @@ final class ClassicPulls {
             return pull.read(reader -> reply(RemotingResult.OFFSET_MOVED, reader.queue(topic, queue), offset));
         }
         if ((flags & COMMITS) != 0) {
-            // If it fails, the next one repeats it.
+            // Ignore a failure, because the client's next commit repeats the offset.
             var _ = offsets.commit(call);
         }
         long waitMillis = (flags & MAY_WAIT) == 0 ? 0 : request.number("suspendTimeoutMillis", 0);
@@ -76,8 +78,10 @@ final class ClassicPulls {
                         : CompletableFuture.completedFuture(page));
     }
 
-    /// A client whose heartbeat has not come yet, as after a move to this member, gets all messages if it
-    /// checks tags itself. Others must wait.
+    /// Returns the filter for a pull, from the request or from the client's last heartbeat. The
+    /// heartbeat may not have arrived yet, for example after the client has moved to this member.
+    /// Then a client that checks tags itself gets all messages, and any other client gets an error
+    /// and must retry.
     private static String filter(RemotingFrame request, @Nullable GroupSession session, String topic) {
         String type = request.text("expressionType", "");
         if ((request.integer("sysFlag", 0) & HAS_FILTER) != 0) {
@@ -107,7 +111,8 @@ final class ClassicPulls {
         private final String topic;
         private final int queue;
 
-        /// Parsed, it can take twenty times the memory, and thousands of pulls can wait.
+        /// The filter is kept as text, because its parsed form can take twenty times the memory,
+        /// and thousands of pulls can be waiting.
         private final String filterText;
 
         private final long offset;
@@ -128,7 +133,8 @@ final class ClassicPulls {
             return state.read(call.caller(), ClassicCall.toRead(topic), read.compose(MessagingReader::new));
         }
 
-        /// A consumer whose next messages were deleted continues with the oldest one that is kept.
+        /// Reads the next matching messages. If the messages at the requested offset were deleted,
+        /// continues with the oldest remaining message.
         RemotingReply page(MessagingReader reader) {
             QueueState ends = ClassicCall.queue(reader, topic, queue);
             if (offset < 0 || offset > ends.nextOffset()) {
@@ -180,7 +186,8 @@ final class ClassicPulls {
                     keys -> Observed.of(page(new MessagingReader(keys)), changes),
                     Observer.of(changed, waiting::onError))::close);
             if (!call.connection().channel.isActive()) {
-                // The connection has cancelled only those that were waiting when it was closed.
+                // The connection may have closed before this pull was registered, in which case nothing else
+                // cancels the pull.
                 waiting.cancel();
             }
             return awaited.whenComplete((_, _) -> {

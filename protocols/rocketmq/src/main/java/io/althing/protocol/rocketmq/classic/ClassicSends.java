@@ -38,9 +38,10 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Messages of classic clients: those that producers send, and those that consumers send back.
+/// Handles the messages that classic clients send: new messages from producers, and messages that
+/// consumers send back for a retry.
 final class ClassicSends {
-    /// The long names of the fields `a`, `b` and so on.
+    /// The full names of the header fields that compact requests abbreviate as `a`, `b` and so on.
     private static final List<String> FIELDS = List.of(
             "producerGroup",
             "topic",
@@ -83,7 +84,8 @@ final class ClassicSends {
         String group = ClassicNames.groupOfRetries(topic);
         var permission = group == null ? MessagingAccess.toSend(topic) : ClassicCall.toConsumeAs(group);
         if (!access.may(call.caller(), permission)) {
-            // Nothing is decompressed without the permission, which another member may just have granted.
+            // Check the permission before decompressing. Use a linearizable read, because it may just have been
+            // granted through another member.
             access.read(call.caller(), permission, _ -> true).join();
         }
         if (type == RemotingRequest.SEND_BATCH || Boolean.parseBoolean(request.text("batch", ""))) {
@@ -141,12 +143,12 @@ final class ClassicSends {
                         .toList());
     }
 
-    /// Returns 0 for at once.
+    /// Returns the cluster time at which a delayed message is due, or 0 for immediate delivery.
     private long deliverAtMillis(Sent sent) {
         var properties = sent.properties();
         ClockStatus now = member.clockStatus();
         long level = ClassicProperties.number(properties, "DELAY", 0);
-        // Beyond a year, a delay is refused later.
+        // This bound only prevents overflow. A delay of more than a year is refused later.
         long delayMax = 2 * Publish.DELAY_MILLIS_MAX;
         long seconds = Math.clamp(ClassicProperties.number(properties, "TIMER_DELAY_SEC", 0), 0, delayMax);
         long delayMillis = level > 0
@@ -163,7 +165,7 @@ final class ClassicSends {
             var positions = results.stream()
                     .flatMap(result -> ((Published) result).positions().stream())
                     .toList();
-            // A message for later has no position yet.
+            // A delayed message has no position yet.
             return positions.isEmpty()
                     ? sent(call, List.of(new PhysicalOffset(0)), noPosition(call))
                     : sent(
@@ -175,7 +177,8 @@ final class ClassicSends {
         });
     }
 
-    /// Creates the topic first, if it is missing and the member does that.
+    /// Writes the operations. First creates the topic if it is missing, and if it is the reply
+    /// topic or this member creates topics automatically.
     private CompletableFuture<List<Result>> write(ClassicCall call, String topic, MessagingOperation... operations) {
         boolean isOfReplies = topic.equals(AwaitedReplies.TOPIC.name());
         if ((createsTopics || isOfReplies) && !ConsumerGroup.isDeadLetters(topic) && isMissing(call, topic)) {
@@ -183,7 +186,7 @@ final class ClassicSends {
             var save = new MessagingOperation.SaveTopic(
                     isOfReplies ? AwaitedReplies.TOPIC : Topic.of(topic, TopicType.ANY, queues), true);
             try {
-                // The later messages of this connection wait, so they keep their order.
+                // Block here, so that later messages of this connection wait and keep their order.
                 access.send(call.caller(), save).join();
             } catch (CompletionException e) {
                 if (!RequestErrors.hasReason(e, MessagingRefusal.EXISTS)) {
@@ -231,7 +234,8 @@ final class ClassicSends {
         return write(call, topic, prepare).thenApply(_ -> sent(call, List.of(number), noPosition(call)));
     }
 
-    /// If this fails, the producer group is asked later.
+    /// Commits or rolls back a transactional message. If this fails, the server later asks the
+    /// producer group for the outcome.
     CompletableFuture<RemotingReply> endTransaction(ClassicCall call) {
         int decision = call.request().integer("commitOrRollback");
         String id = ClassicProducer.transactionId(call.request().number("commitLogOffset"));
@@ -241,7 +245,8 @@ final class ClassicSends {
                 : CompletableFuture.completedFuture(RemotingReply.OK);
     }
 
-    /// Orderly consumers send their dead letters this way, and others do if [#sendBack] has failed.
+    /// Handles a message that a consumer sends directly to its retry topic. Orderly consumers send
+    /// their dead letters this way. Other consumers do so if [#sendBack] has failed.
     private CompletableFuture<RemotingReply> sendRetry(ClassicCall call, String group, Sent sent) {
         String original = sent.properties().get(ClassicProperties.RETRY_TOPIC);
         if (original == null) {
@@ -250,7 +255,7 @@ final class ClassicSends {
         int retries = call.request().integer("reconsumeTimes", 0);
         long level = ClassicProperties.number(sent.properties(), "DELAY", FIRST_RETRY_LEVEL);
         int retriesMax = call.request().integer("maxReconsumeTimes", RETRIES_DEFAULT);
-        // A consumer that holds a queue has used its retries itself.
+        // An orderly consumer, which locks its queues, has already made its retries locally.
         boolean isDead = retries > retriesMax || retries == retriesMax && isOrderly(call, group);
         var back = new OffsetOperation.SendBack(
                 group,
@@ -279,7 +284,7 @@ final class ClassicSends {
                 })
                 .join();
         if (found.isEmpty() || found.getFirst().position().offset() != physical.offset()) {
-            // The client then sends its own copy.
+            // After this error, the client sends its own copy of the message.
             throw RemotingResult.ERROR.because("the topic " + topic + " does not keep this message any more");
         }
         Message message = found.getFirst().message();
@@ -295,7 +300,9 @@ final class ClassicSends {
         return access.send(call.caller(), back).thenApply(_ -> RemotingReply.OK);
     }
 
-    /// A request names the topic that the message was first sent to; old clients name none.
+    /// Finds the topic that holds a message which is sent back. The request names only the topic
+    /// that the message was first sent to, and old clients name no topic. So the candidates are
+    /// compared with the topic's hash in the physical offset.
     private static String topicOf(ClassicCall call, String group, PhysicalOffset physical) {
         String named = call.request().text("originTopic", "");
         var session = call.connection().groups.get(group);

@@ -25,23 +25,27 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A consumer on its connection: what its last heartbeat has said, and what it has to be told. Any thread.
+/// The state of one consumer on one connection: the subscriptions from its last heartbeat, and the
+/// changes of its group that it must learn about. Thread-safe.
 final class GroupSession {
-    /// Estimates of memory, without texts.
+    /// The estimated memory of a session and of each subscribed topic, excluding strings.
     private static final int SESSION_BYTES = 4_096;
 
     private static final int TOPIC_BYTES = 160;
 
-    /// Far beyond what a filter may have. It only bounds the parts into which one is split.
+    /// The maximum length of a filter expression before it is split into tags. It only bounds that
+    /// work, and is far above the real limit for filters.
     private static final int EXPRESSION_LENGTH_MAX = 32 << 10;
 
-    /// A consumer that reads here pulls or stores its offsets far more often.
+    /// A session that is unused for this long belongs to a consumer that reads at another member. A
+    /// consumer that reads here pulls or commits far more often.
     private static final long UNUSED_NANOS = Duration.ofMinutes(1).toNanos();
 
-    /// What a consumer wants of a topic.
+    /// A consumer's subscription to one topic.
     ///
-    /// @param filter see [MessageFilter]
-    /// @param version is greater for a later one
+    /// @param filter the filter, in the syntax of [MessageFilter]
+    /// @param version the client's version of the subscription; a later subscription has a greater
+    ///     version
     record Wanted(String filter, long version) {
         static Wanted of(JsonObject subscription) {
             return new Wanted(
@@ -51,7 +55,8 @@ final class GroupSession {
                     RemotingJson.number(subscription, "subVersion", 0));
         }
 
-        /// Clients leave out empty tags, as in `paid || `.
+        /// Converts a RocketMQ filter expression to the syntax of [MessageFilter]. Empty tags, as
+        /// in `paid || `, are dropped, as the clients do.
         static String filter(String type, String expression) {
             if (expression.length() > EXPRESSION_LENGTH_MAX) {
                 throw RemotingResult.BAD_FILTER.because(
@@ -63,18 +68,20 @@ final class GroupSession {
             String tags = Stream.of(expression.split("\\|\\|"))
                     .filter(tag -> !tag.isBlank())
                     .collect(Collectors.joining("||"));
-            // A tag may begin like a condition.
+            // The leading space keeps a tag that starts with the SQL prefix from being parsed as a condition.
             return tags.startsWith(MessageFilter.SQL) ? " " + tags : tags;
         }
     }
 
-    /// @param members a hash of their ids, which can take a megabyte. Clients also look
-    ///     for changes every 20 s
+    /// The part of the group's state that a session watches.
+    ///
+    /// @param members a hash of the member ids, because the ids can take a megabyte. A collision is
+    ///     harmless, because clients also poll for changes every 20 s
     private record View(int members, List<OffsetReader.Moved> moves) {}
 
     final String client;
 
-    /// Whether the consumer begins at a time in a queue for which its group has no offset.
+    /// Whether the consumer starts at a timestamp in a queue for which its group has no offset.
     volatile boolean beginsAtTime;
 
     volatile boolean isOrderly;
@@ -82,7 +89,8 @@ final class GroupSession {
     private final String group;
     private final ClassicConnection connection;
 
-    /// Where an operator has moved the group, as long as the consumer does not know it.
+    /// The offsets to which an operator has reset the group, for each queue where the consumer has
+    /// not been told yet.
     private final Map<QueueKey, Long> moves = new ConcurrentHashMap<>();
 
     private final Subscription changes;
@@ -125,7 +133,8 @@ final class GroupSession {
         }
     }
 
-    /// Returns whether it learns of no changes any more, so that the next heartbeat has to replace it.
+    /// Returns whether the session has stopped receiving changes, so that the next heartbeat must
+    /// replace it.
     boolean hasEnded() {
         return hasEnded;
     }
@@ -159,14 +168,16 @@ final class GroupSession {
         return pendingMoves().containsKey(new QueueKey(topic, queue));
     }
 
-    /// Returns the offset that the consumer has to be told now; null for none.
+    /// Removes and returns the offset to which an operator has reset the group in this queue, or
+    /// null if no reset is pending. The caller must pass the offset on to the consumer.
     @Nullable
     Long takeMove(String topic, int queue) {
         return pendingMoves().remove(new QueueKey(topic, queue));
     }
 
-    /// A consumer has a session at every member, but reads at only one. When it begins to read here, it
-    /// has already followed the earlier moves at another member, and must not go back to them.
+    /// Returns the pending offset resets, after discarding them if the session was unused. A
+    /// consumer has a session at every member, but reads at only one. When it starts to read here,
+    /// it has already followed the earlier resets at another member, and must not go back to them.
     private synchronized Map<QueueKey, Long> pendingMoves() {
         long nowNanos = System.nanoTime();
         if (nowNanos - usedNanos >= UNUSED_NANOS) {

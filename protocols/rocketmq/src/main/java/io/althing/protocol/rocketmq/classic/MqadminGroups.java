@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/// What `mqadmin` does with consumer groups.
+/// Handles the requests with which RocketMQ's tool `mqadmin` manages and inspects consumer groups.
 final class MqadminGroups {
     private final MessagingAccess access;
 
@@ -34,7 +34,7 @@ final class MqadminGroups {
         this.access = access;
     }
 
-    /// Keeps the delays of a group that exists.
+    /// Creates or updates a group. An existing group keeps its retry delays.
     CompletableFuture<RemotingReply> save(ClassicCall call) {
         JsonObject body = RemotingJson.read(call.request().body().array());
         String name = RemotingJson.text(body, "groupName");
@@ -180,7 +180,8 @@ final class MqadminGroups {
                 "subString", isSql ? filter.substring(MessageFilter.SQL.length()) : filter);
     }
 
-    /// Connected consumers learn their new offsets with their next request for messages.
+    /// Resets the offsets of a group in a topic. Connected consumers learn the new offsets with
+    /// their next pull.
     CompletableFuture<RemotingReply> reset(ClassicCall call) {
         String group = call.request().text("group");
         String topic = ClassicNames.topic(call.request());
@@ -196,7 +197,8 @@ final class MqadminGroups {
                 }));
     }
 
-    /// Without `isForce`, a group only moves back.
+    /// Returns the operations for a reset. A reset of all queues moves offsets only backwards,
+    /// unless the request sets `isForce`.
     private static List<MessagingOperation> seeks(
             RemotingFrame request, MessagingReader reader, String group, String topic) {
         long millis = request.number("timestamp") < 0 ? Long.MAX_VALUE : request.number("timestamp");

@@ -29,9 +29,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
-/// What `mqadmin` does with topics.
+/// Handles the requests with which RocketMQ's tool `mqadmin` manages and inspects topics.
 final class MqadminTopics {
-    /// RocketMQ's lists have no pages.
+    /// The maximum length of a list. RocketMQ's protocol has no paging, so a list must fit into one
+    /// response.
     @Limit(of = "topics or groups in a list of mqadmin")
     private static final int LISTED_MAX = 50_000;
 
@@ -50,7 +51,7 @@ final class MqadminTopics {
         this.access = access;
     }
 
-    /// Keeps the retention and the quota of a topic that exists.
+    /// Creates or updates a topic. An existing topic keeps its retention and its quota.
     CompletableFuture<RemotingReply> save(ClassicCall call) {
         var request = call.request();
         String name = ClassicNames.topic(request);
@@ -91,8 +92,9 @@ final class MqadminTopics {
                 "the only attribute of a topic is " + prefix + String.join("|", new TreeSet<>(TYPES.keySet())));
     }
 
-    /// Tools delete a topic twice, at the broker and at the name server, and with a group they delete its
-    /// retries and dead letters, which may not exist.
+    /// Deletes a topic, and succeeds if it does not exist. Tools delete each topic twice, at the
+    /// broker and at the name server. With a group they also delete its retry and dead-letter
+    /// topics, which may not exist.
     CompletableFuture<RemotingReply> delete(ClassicCall call) {
         var delete = new MessagingOperation.DeleteTopic(ClassicNames.topic(call.request()));
         return unlessMissing(access.send(call.caller(), delete), MessagingRefusal.NO_SUCH_TOPIC);
@@ -104,7 +106,9 @@ final class MqadminTopics {
                 : RemotingResult.replyTo(failure));
     }
 
-    /// @param pages returns the page of a token and a size
+    /// Collects all pages of a list, and fails if it has more than [#LISTED_MAX] entries.
+    ///
+    /// @param pages returns the page for a continuation token and a page size
     static <V> List<V> all(BiFunction<String, Integer, Page<String, V>> pages) {
         var all = new ArrayList<V>();
         String token = "";
@@ -127,7 +131,8 @@ final class MqadminTopics {
                 .toList();
     }
 
-    /// Tools find the groups by their topics of retries.
+    /// Lists the names of the topics. Adds a retry topic for each group, because tools discover
+    /// groups by these names.
     CompletableFuture<RemotingReply> names(ClassicCall call) {
         return access.read(call.caller(), reader -> {
             var names = new TreeSet<String>();

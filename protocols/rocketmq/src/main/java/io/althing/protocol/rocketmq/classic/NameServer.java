@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// Tells clients where topics are. Every member serves all topics.
+/// Answers route requests, which ask for the brokers of a topic. Every member serves all topics.
 ///
-/// Consumers see one broker, `althing`, at the member that they ask, so each queue has one reader. A
-/// producer retries a send only at a broker with another name. So the route has one more broker for
-/// each other member, with the same queues, but only for writes.
+/// Consumers see a single broker, `althing`, at the member that they ask, so each queue has one
+/// reader. But a producer retries a failed send only at a broker with a different name. The route
+/// therefore lists one extra, write-only broker for each other member, with the same queues.
 final class NameServer {
     static final int READ = 4;
     static final int READ_WRITE = 6;
@@ -35,7 +35,8 @@ final class NameServer {
         var local = call.connection().localAddress();
         var onlyOwn = CompletableFuture.completedFuture(List.of(addresses.own(local)));
         if (name.equals(ClassicNames.CLUSTER) || createsTopics && name.equals(ClassicNames.TEMPLATE_TOPIC)) {
-            // Tools find the broker by the name of its cluster. A producer takes as many queues as it wants.
+            // Tools find the broker through a route for the cluster's name. From the template topic, a producer
+            // takes as many queues as it wants.
             return (name.equals(ClassicNames.CLUSTER) ? onlyOwn : addresses.all(local))
                     .thenApply(brokers -> route(brokers, Topic.QUEUES_MAX, READ_WRITE));
         }
@@ -50,14 +51,16 @@ final class NameServer {
         return ConsumerGroup.isDeadLetters(topic.name()) ? READ : READ_WRITE;
     }
 
-    /// @param addresses of the brokers; consumers use only the first
+    /// Builds the reply to a route request.
+    ///
+    /// @param addresses the addresses of the brokers; consumers use only the first
     private static RemotingReply route(List<String> addresses, int queues, int permission) {
         var brokers = new ArrayList<Map<String, Object>>();
         var queuesOfBrokers = new ArrayList<Map<String, Object>>();
         for (int i = 0; i < addresses.size(); i++) {
             String name = i == 0 ? ClassicNames.BROKER : ClassicNames.BROKER + "-send-" + i;
             brokers.add(broker(name, addresses.get(i)));
-            // Producers take the number of a template's queues from readQueueNums.
+            // Producers read the number of queues of a template topic from readQueueNums.
             queuesOfBrokers.add(Map.of(
                     "brokerName", name,
                     "readQueueNums", queues,
@@ -80,7 +83,8 @@ final class NameServer {
                 "clusterAddrTable", Map.of(ClassicNames.CLUSTER, List.of(ClassicNames.BROKER)))));
     }
 
-    /// Has no rates: they are in the member's metrics.
+    /// Returns minimal runtime information about the broker. It contains no rates, which are in the
+    /// member's metrics instead.
     static CompletableFuture<RemotingReply> brokerInfo() {
         return CompletableFuture.completedFuture(
                 RemotingReply.ofJson(Map.of("table", Map.of("brokerVersionDesc", "Althing", "brokerActive", "true"))));

@@ -1,4 +1,4 @@
-/// Serves RocketMQ's classic clients: each member is their name server and their only broker.
+/// Serves RocketMQ's classic clients, for which each member acts as both name server and broker.
 @NullMarked
 package io.althing.protocol.rocketmq.classic;
 

@@ -12,7 +12,8 @@ import io.althing.platform.permission.RouteAccess;
 import io.althing.store.auth.Caller;
 import io.netty.handler.codec.http.QueryStringDecoder;
 
-/// Shows the secret of a user, on the client port. Only the user itself and root see it.
+/// An HTTP endpoint on the client port that returns the secret with which a user's RocketMQ clients
+/// sign requests. Only that user and root may read the secret.
 public final class AccessKeyPage {
     private static final String PATH = "/rocketmq/access-keys";
 

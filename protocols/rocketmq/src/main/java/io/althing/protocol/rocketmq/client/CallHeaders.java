@@ -11,9 +11,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.util.Objects;
 
-/// What the headers of a request say about its client; empty texts for what is missing.
+/// The headers of a gRPC request that identify its client. A missing value is an empty string.
 ///
-/// @param certificateUser the user that the certificate of the connection names
+/// @param certificateUser the user named in the certificate of the connection
 record CallHeaders(String clientId, String authorization, String dateTime, String certificateUser) {
     private static final Context.Key<CallHeaders> CURRENT = Context.key("rocketmq-headers");
     private static final Metadata.Key<String> CLIENT_ID = key("x-mq-client-id");
@@ -25,12 +25,14 @@ record CallHeaders(String clientId, String authorization, String dateTime, Strin
         return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 
-    /// Those of the request that the current thread handles. To be called within the handler itself.
+    /// Returns the headers of the request that the current thread is handling. Call this in the
+    /// handler itself, not in its callbacks.
     static CallHeaders current() {
         return Objects.requireNonNull(CURRENT.get(), "the interceptor sets them");
     }
 
-    /// Makes [#current] work, and adds the namespace of the header to requests.
+    /// Stores the headers of each call for [#current], and applies the namespace header to the
+    /// topics and groups in its requests.
     static final class Interceptor implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -2,7 +2,7 @@ package io.althing.protocol.rocketmq.client;
 
 import io.althing.store.auth.Caller;
 
-/// Who makes a request.
+/// Identifies the client and the user that make a request.
 ///
-/// @param clientId unique for each client object of an application
+/// @param clientId an id that is unique for each client object of an application
 public record ClientCall(String clientId, Caller caller) {}

@@ -16,13 +16,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The clients that are connected to this member. Any thread.
+/// Tracks the sessions of the gRPC clients that are connected to this member. Thread-safe.
 public final class ClientSessions {
-    /// After a lost connection, clients take messages before they open their telemetry stream again, which
-    /// they do after a second. If the connection is lost while they start, they never do.
+    /// How long a request waits for the settings of its client. After a lost connection, a client
+    /// asks for messages at once, but reopens its telemetry stream only after a second. If the
+    /// connection is lost while the client starts, it never reopens the stream.
     private static final long WAIT_MILLIS = 2_000;
 
-    /// Clients send heartbeats every 10 s. RocketMQ waits as long for one that is paused.
+    /// A session that is silent for this long is ended. Clients send a heartbeat every 10 s, and
+    /// RocketMQ waits equally long for a paused client.
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(120);
 
     private final MessagingAccess access;
@@ -35,7 +37,8 @@ public final class ClientSessions {
         this.settings = settings;
     }
 
-    /// Begins the telemetry stream of a client. Its first message has the client's settings.
+    /// Opens the telemetry stream of a client. The first message on the stream carries the client's
+    /// settings.
     public StreamObserver<TelemetryCommand> open(ClientCall client, StreamObserver<TelemetryCommand> stream) {
         var session = new ConnectedClient(stream, access.consumers().newLease());
         ((ServerCallStreamObserver<TelemetryCommand>) stream).setOnCancelHandler(() -> end(client, session, false));
@@ -99,7 +102,8 @@ public final class ClientSessions {
         open.remove(client, session);
     }
 
-    /// The client has ended.
+    /// Ends the session of a client that reports its shutdown. Its unacknowledged messages go to
+    /// other consumers at once.
     public void terminate(ClientCall client) {
         var session = find(client);
         if (session != null) {
@@ -107,7 +111,8 @@ public final class ClientSessions {
         }
     }
 
-    /// Returns null if the client has not sent its settings.
+    /// Returns the session of a client and marks it as active, or returns null if the client has
+    /// not sent its settings.
     public @Nullable ConnectedClient find(ClientCall client) {
         var session = open.get(client);
         if (session != null) {
@@ -116,14 +121,15 @@ public final class ClientSessions {
         return session;
     }
 
-    /// Waits for the settings of a client.
+    /// Returns the session of a client, waiting up to 2 s for its settings. If they do not arrive,
+    /// opens a session without a telemetry stream.
     public CompletableFuture<ConnectedClient> await(ClientCall client) {
         var known = find(client);
         if (known != null) {
             return CompletableFuture.completedFuture(known);
         }
         var waiting = awaited.computeIfAbsent(client, _ -> new CompletableFuture<>());
-        // They may have come meanwhile.
+        // Check again, because the settings may have arrived in the meantime.
         var session = find(client);
         if (session != null) {
             waiting.complete(session);
@@ -141,8 +147,9 @@ public final class ClientSessions {
                 client, _ -> new ConnectedClient(null, access.consumers().newLease()));
     }
 
-    /// Ends the sessions of clients that send no heartbeats any more. Their streams can stay open for very
-    /// long, as after a power failure. A client that was only paused opens another one.
+    /// Ends the sessions of clients that have stopped sending heartbeats. Their streams can stay
+    /// open for a very long time, for example after a power failure. A client that was only paused
+    /// opens a new stream.
     public void endSilent() {
         long now = System.nanoTime();
         open.forEach((client, session) -> {
@@ -153,7 +160,8 @@ public final class ClientSessions {
         });
     }
 
-    /// Ends the sessions of clients whose user is not admitted any more. Others get their messages.
+    /// Ends the sessions of clients whose user is no longer admitted. Their unacknowledged messages
+    /// then go to other consumers.
     public void endUnless(Predicate<Caller> isAdmitted) {
         open.forEach((client, session) -> {
             if (!isAdmitted.test(client.caller())) {
@@ -176,7 +184,7 @@ public final class ClientSessions {
         return open.size();
     }
 
-    /// Lets all clients connect to another member.
+    /// Closes all telemetry streams, so that the clients connect to another member.
     public void moveClients() {
         open.values().forEach(ConnectedClient::complete);
     }

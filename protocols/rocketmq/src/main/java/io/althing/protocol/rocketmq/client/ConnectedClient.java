@@ -13,15 +13,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// A client while its telemetry stream is open, or it sends heartbeats. Any thread; its lock guards the stream.
+/// The session of a gRPC client. It lasts while the client's telemetry stream is open or the client
+/// sends heartbeats. Thread-safe: the object's lock guards the stream.
 public final class ConnectedClient {
-    /// A request for messages, and the delivery that responded to it.
+    /// The attempt id of a receive request, and the id of the delivery that answered it.
     private record Attempt(String id, long delivery) {}
 
     private final @Nullable StreamObserver<TelemetryCommand> stream;
     private final ConsumerLease lease;
 
-    /// That it sends to, by their names here.
+    /// The topics that the client sends to. Maps each internal topic name to the client's name for
+    /// it.
     private final Map<String, Resource> topics = new ConcurrentHashMap<>();
 
     private final Map<String, Attempt> attempts = new ConcurrentHashMap<>();
@@ -32,8 +34,10 @@ public final class ConnectedClient {
     @GuardedBy("this")
     private boolean isComplete;
 
-    /// @param stream null if the client has lost it and takes messages as a push consumer
-    /// @param lease granted once the client takes messages
+    /// @param stream the telemetry stream; null for a push consumer that has lost its stream but
+    ///     still receives messages
+    /// @param lease the lease for the client's deliveries, which is granted when the client first
+    ///     receives messages
     ConnectedClient(@Nullable StreamObserver<TelemetryCommand> stream, ConsumerLease lease) {
         this.stream = stream;
         this.lease = lease;
@@ -50,7 +54,8 @@ public final class ConnectedClient {
         return type;
     }
 
-    /// @param topic that this client sends transactional messages to
+    /// Records that this client sends to a topic, so that it can be asked about the topic's
+    /// transactional messages.
     public void addTopic(Resource topic) {
         topics.put(ResourceNames.topic(topic), topic);
     }
@@ -59,7 +64,8 @@ public final class ConnectedClient {
         return topics.containsKey(topic);
     }
 
-    /// How the client names a topic. One that has connected again may not have named it yet.
+    /// Returns the client's name for a topic. Falls back to the internal name, because a client
+    /// that has reconnected may not have named the topic yet.
     Resource nameOf(String topic) {
         return topics.getOrDefault(topic, Resource.newBuilder().setName(topic).build());
     }
@@ -68,18 +74,19 @@ public final class ConnectedClient {
         return type == ClientType.PRODUCER || !topics.isEmpty();
     }
 
-    /// The lease that the client's deliveries are bound to.
+    /// Returns the id of the lease that the client's deliveries are bound to.
     public CompletableFuture<Long> lease() {
         return lease.id();
     }
 
-    /// Remembers which delivery responded to the last request for messages of a topic.
+    /// Records which delivery answered the client's latest receive request for a topic.
     public void delivered(String topic, String attempt, long delivery) {
         attempts.put(topic, new Attempt(attempt, delivery));
     }
 
-    /// Returns the delivery that did not reach the client, as it repeats the request; null if there is
-    /// none. Clients that name no attempts do not repeat any.
+    /// Returns the id of a delivery that was lost on its way to the client, or null if there is
+    /// none. A loss shows in that the client repeats a request with the same attempt id. Clients
+    /// that send no attempt ids do not repeat requests.
     public @Nullable Long lostDelivery(String topic, String attempt) {
         var last = attempts.get(topic);
         return last != null && !attempt.isEmpty() && last.id().equals(attempt) ? last.delivery() : null;
@@ -91,7 +98,7 @@ public final class ConnectedClient {
         }
     }
 
-    /// Ends the stream; clients open another one after a second.
+    /// Closes the telemetry stream. The client opens a new stream after a second.
     synchronized void complete() {
         if (stream != null && !isComplete) {
             isComplete = true;
@@ -99,7 +106,7 @@ public final class ConnectedClient {
         }
     }
 
-    /// The client has sent a request.
+    /// Records that the client has just sent a request.
     void heard() {
         heardNanos = System.nanoTime();
     }
@@ -114,8 +121,9 @@ public final class ConnectedClient {
 
     /// Ends the session.
     ///
-    /// @param isTerminated whether the client has ended, so that others get its messages at once. Else it
-    ///     can still acknowledge them for the time of a lease
+    /// @param isTerminated true if the client has shut down, so that other consumers get its
+    ///     messages at once. If false, the client can still acknowledge its messages until its
+    ///     lease expires
     void end(boolean isTerminated) {
         hasEnded = true;
         if (isTerminated) {

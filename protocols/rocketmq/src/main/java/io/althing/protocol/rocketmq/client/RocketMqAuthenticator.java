@@ -18,9 +18,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Finds out on whose behalf a client acts: by its signature, or by the certificate of its connection.
+/// Identifies the user behind a gRPC request, from the signature of the request or from the
+/// certificate of the connection.
 public final class RocketMqAuthenticator {
-    /// Who may call the methods: each of them needs [#current] to know its client.
+    /// The access rule of all gRPC methods. Each method enforces it by calling [#current].
     public static final RouteAccess ACCESS = RouteAccess.USER;
 
     private static final Pattern AUTHORIZATION =
@@ -28,7 +29,8 @@ public final class RocketMqAuthenticator {
 
     private static final DateTimeFormatter DATE_TIME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'");
 
-    /// Clients sign their local time, whatever their time zone is.
+    /// How far the signed time may differ from the cluster's time. It is this large because clients
+    /// sign their local time as if it were UTC.
     private static final Duration SKEW_MAX = Duration.ofHours(15);
 
     private final Member member;
@@ -41,15 +43,17 @@ public final class RocketMqAuthenticator {
         this.clock = clock;
     }
 
-    /// To be installed for all services that call [#current].
+    /// Returns the interceptor that must be installed on every service that calls [#current].
     public static ServerInterceptor interceptor() {
         return new CallHeaders.Interceptor();
     }
 
-    /// The client whose request the current thread handles. To be called within the handler itself.
+    /// Authenticates the request that the current thread is handling, and returns its client. Call
+    /// this in the handler itself, not in its callbacks.
     ///
-    /// @throws StatusException if it has no id, or authentication is on and its signature is not valid
-    /// @throws RequestException if its user is above a limit
+    /// @throws StatusException if the request has no client id, or if authentication is on and the
+    ///     credentials are missing or not valid
+    /// @throws RequestException if the user has exceeded a limit
     public ClientCall current() {
         var headers = CallHeaders.current();
         if (headers.clientId().isEmpty()) {
@@ -94,7 +98,7 @@ public final class RocketMqAuthenticator {
                 return;
             }
         } catch (DateTimeException _) {
-            // As an old one.
+            // Treat a malformed time like an old signature.
         }
         throw unauthorized("the signature is too old, or the clock of the client is wrong");
     }

@@ -21,24 +21,27 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/// Adds to the settings of a client what the server decides.
+/// Completes the settings that a gRPC client sends with the values that the server decides, such as
+/// retry policies and size limits.
 public final class ServerSettings {
     private static final int SEND_ATTEMPTS = 3;
     private static final int RECEIVE_BATCH_SIZE = 32;
 
-    /// How long a request for messages waits, unless its client names another time.
+    /// How long a receive request waits for messages, unless the client specifies another time.
     public static final int POLLING_MILLIS = 20_000;
 
     /// The longest time for which a consumer can hide a message from others: 12 hours.
     @Limit(of = "time for which a consumer hides a message", unit = Limit.Unit.MILLISECONDS)
     public static final long INVISIBLE_MILLIS_MAX = 43_200_000;
 
-    /// RocketMQ retries 16 times within 106 minutes. Delays that double up to this one take 107.
+    /// The longest retry delay of a new group. With delays that double up to this value, 16 retries
+    /// take 107 minutes, close to RocketMQ's 106.
     private static final long RETRY_MILLIS_MAX = 900_000;
 
     private static final int DELIVERY_ATTEMPTS = 17;
 
-    /// Clients repeat the last delay of a list. Those of a group do not grow after so many.
+    /// The maximum number of retry delays sent to a client. A group's delays stop growing after
+    /// this many attempts, and clients repeat the last delay of the list.
     private static final int DELAYS_MAX = 31;
 
     private final MessagingAccess access;
@@ -68,8 +71,8 @@ public final class ServerSettings {
 
     private static Settings subscription(Settings settings, ConsumerGroup group) {
         var builder = settings.toBuilder();
-        // The server delivers one message of each message group at a time. A client that knew of the order would
-        // process one message after the other, whatever their groups are.
+        // Do not tell the client about ordering. The server already delivers one message of each message group at a
+        // time, whereas an ordered client would process all messages serially, across groups.
         var subscription = builder.getSubscriptionBuilder().setFifo(false).setReceiveBatchSize(RECEIVE_BATCH_SIZE);
         if (!subscription.hasLongPollingTimeout()) {
             subscription.setLongPollingTimeout(WireTimes.duration(POLLING_MILLIS));
@@ -77,8 +80,9 @@ public final class ServerSettings {
         return builder.setBackoffPolicy(deliveryPolicy(group)).build();
     }
 
-    /// Lists the delays, as RocketMQ does. If they are exponential, the client for Python retries every
-    /// second, and that for Node.js reads seconds as milliseconds.
+    /// Returns the retry policy of a group as an explicit list of delays, as RocketMQ does. With an
+    /// exponential policy, the Python client retries every second, and the Node.js client reads
+    /// seconds as milliseconds.
     private static RetryPolicy deliveryPolicy(ConsumerGroup group) {
         var delays = CustomizedBackoff.newBuilder();
         for (int attempt = 1; attempt <= Math.min(group.maxAttempts(), DELAYS_MAX); attempt++) {
@@ -100,7 +104,8 @@ public final class ServerSettings {
                 .build();
     }
 
-    /// Returns a group; one that is new keeps the order of message groups.
+    /// Returns a consumer group, and creates it if it does not exist. A group created here delivers
+    /// each message group in order.
     public CompletableFuture<ConsumerGroup> group(ClientCall client, String name) {
         var key = MessagingNames.permissionOfGroup(name);
         if (!access.may(client.caller(), ReadPermission.of(key).or(ReadPermission.toWrite(key)))) {
@@ -118,7 +123,7 @@ public final class ServerSettings {
                 .thenCompose(failure -> failure == null
                         ? CompletableFuture.completedFuture(group)
                         : access.read(client.caller(), reader -> Optional.ofNullable(reader.group(group.name())))
-                                // Another client has created it, or this one has no permission.
+                                // Either another client has created the group, or this client lacks the permission.
                                 .thenApply(found -> found.orElseThrow(() -> new CompletionException(failure))));
     }
 }

@@ -11,8 +11,9 @@ import java.util.Locale;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// The secrets with which clients sign their requests. None is stored: members compute it from the
-/// hash of the user's password, so it is another one as soon as the password is.
+/// Computes the secrets with which clients sign their requests, and verifies signatures. No secret
+/// is stored. It is derived from the hash of the user's password, so it changes whenever the
+/// password changes.
 public final class SigningSecrets {
     private static final String SECRETS = "HmacSHA256";
     private static final String SIGNATURES = "HmacSHA1";
@@ -20,7 +21,7 @@ public final class SigningSecrets {
 
     private SigningSecrets() {}
 
-    /// @param user with a password
+    /// Returns the signing secret of a user, who must have a password.
     public static String secretOf(User user) {
         byte[] secret = mac(SECRETS, user.passwordHash(), "rocketmq access key of " + user.name());
         return HexFormat.of().formatHex(secret, 0, SECRET_BYTES);
@@ -33,7 +34,8 @@ public final class SigningSecrets {
                 expected, signature.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII));
     }
 
-    /// For classic clients, which sign the whole request.
+    /// Returns whether a Base64 signature is valid for the request bytes. Classic clients sign the
+    /// whole request in this way.
     public static boolean isSignedInBase64(String secret, byte[] request, String signature) {
         byte[] expected = Base64.getEncoder().encode(mac(SIGNATURES, secret, request));
         return MessageDigest.isEqual(expected, signature.getBytes(StandardCharsets.US_ASCII));

@@ -8,7 +8,8 @@ import io.althing.feature.messaging.service.MessagingAccess;
 import io.althing.feature.messaging.state.model.PreparedMessage;
 import io.althing.protocol.rocketmq.wire.MessageCodec;
 
-/// A producer that is asked over its telemetry stream about transactional messages.
+/// A connected gRPC producer, which the server asks over its telemetry stream for the outcome of
+/// transactional messages.
 record TransactionProducer(ClientCall client, ConnectedClient session, MessagingAccess access)
         implements ConnectedProducers.Producer {
     @Override

@@ -1,4 +1,4 @@
-/// Clients that are connected: their users, settings and leases.
+/// Authenticates gRPC clients, and tracks their sessions, settings and leases.
 @NullMarked
 package io.althing.protocol.rocketmq.client;
 

@@ -29,10 +29,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// What consumers do with messages that they have: acknowledge them, keep them for longer, return them,
-/// or give up on them.
+/// Handles the requests about messages that a consumer has received: acknowledge them, extend their
+/// invisibility, return them for a retry, or move them to the dead letters.
 public final class DeliveryRequests {
-    /// Programs look for the name of the code.
+    /// The status for an expired receipt handle. The message includes the name of the code, because
+    /// applications search for it.
     private static final Status EXPIRED = Statuses.of(
             Code.INVALID_RECEIPT_HANDLE,
             Code.INVALID_RECEIPT_HANDLE + ": the time for this message is over: it is delivered again");
@@ -65,8 +66,9 @@ public final class DeliveryRequests {
                 .thenApply(result -> response(request, handles, result));
     }
 
-    /// A message that is not known any more was acknowledged before, if its time is not over: clients
-    /// repeat requests without a response.
+    /// Builds the response to an acknowledgement. An unknown handle that has not expired counts as
+    /// success: its message was acknowledged before, and the client is repeating a request whose
+    /// response it missed.
     private AckMessageResponse response(AckMessageRequest request, List<Handle> handles, Acknowledged result) {
         var response = AckMessageResponse.newBuilder();
         int expired = 0;
@@ -89,15 +91,17 @@ public final class DeliveryRequests {
         return response.build();
     }
 
-    /// Simple consumers keep a message for another time. For push consumers, this request means that they
-    /// could not process it.
+    /// Changes how long a received message stays invisible. A simple consumer uses this request to
+    /// keep the message for a new duration. A push consumer uses it to report a failure, so the
+    /// message is retried after the duration.
     public CompletableFuture<ChangeInvisibleDurationResponse> changeInvisibleDuration(
             ClientCall client, ChangeInvisibleDurationRequest request) {
         String topic = ResourceNames.topic(request.getTopic());
         String group = ResourceNames.group(request.getGroup());
         var handle = handle(request.getReceiptHandle());
         long millis = ReceiveRequests.checkInvisibleMillis(WireTimes.millis(request.getInvisibleDuration()), 0);
-        // Push consumers that cannot read the delays of their group send 0. They would use up all attempts at once.
+        // Push consumers that cannot read their group's delays send 0. Taken literally, that would use up all
+        // attempts at once.
         long delayMillis = millis == 0 ? Reject.DELAY_OF_GROUP : millis;
         var session = sessions.find(client);
         var changed = session != null && session.type() == ClientType.PUSH_CONSUMER
@@ -128,7 +132,8 @@ public final class DeliveryRequests {
                 ResourceNames.group(request.getGroup()),
                 List.of(handle(request.getReceiptHandle())));
         return access.send(client.caller(), operation)
-                // Clients repeat the request until it succeeds, also if the message is a dead letter already.
+                // Succeed even if the message is already a dead letter, because clients repeat the request until it
+                // succeeds.
                 .thenApply(_ -> ForwardMessageToDeadLetterQueueResponse.newBuilder()
                         .setStatus(Statuses.OK)
                         .build());

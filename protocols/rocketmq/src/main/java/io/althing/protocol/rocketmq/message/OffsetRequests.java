@@ -18,7 +18,8 @@ import io.althing.protocol.rocketmq.wire.Statuses;
 import io.althing.protocol.rocketmq.wire.WireTimes;
 import java.util.concurrent.CompletableFuture;
 
-/// Where consumer groups are in queues.
+/// Handles the requests that read and set the offsets of consumer groups, and that look up offsets
+/// in a queue.
 public final class OffsetRequests {
     private final MessagingAccess access;
     private final ServerSettings settings;

@@ -23,7 +23,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 
-/// Messages by offset, for consumers that keep their own position.
+/// Handles pull requests, which read messages by offset, for consumers that track their own
+/// position.
 public final class PullRequests {
     private static final int BYTES_MAX = 2 << 20;
     private static final int MESSAGES_MAX = 1_000;
@@ -41,10 +42,13 @@ public final class PullRequests {
         context.waitingCalls().register("rocketmq_pull", waits);
     }
 
-    /// @param scanned with those that the filter leaves out
+    /// The messages that one read has found, and the offset at which to continue.
+    ///
+    /// @param scanned all messages that were read, including those that the filter rejects
     private record Page(List<StoredMessage> scanned, long nextOffset) {}
 
-    /// Sends the first page that is not empty, or an empty one at the end of its time.
+    /// One pull request. It responds with the first page that is not empty, or with an empty page
+    /// when its wait times out.
     private final class Pull implements StreamObserver<Page> {
         private final ClientCall client;
         private final PullMessageRequest request;
@@ -146,7 +150,8 @@ public final class PullRequests {
         }
     }
 
-    /// Ends the call in any case. To be called within the handler itself.
+    /// Serves a pull request, and completes the call on success and on failure. Call this in the
+    /// gRPC handler itself.
     public void pull(
             ClientCall client, PullMessageRequest request, ServerCallStreamObserver<PullMessageResponse> call) {
         new Pull(client, request, call).start();

@@ -35,12 +35,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Delivers messages to consumers, which wait for some if there are none.
+/// Handles receive requests, which deliver messages to consumers. If there are no messages, a
+/// request waits for them.
 public final class ReceiveRequests {
-    /// Of one response.
+    /// The limit for the size of the messages in one response.
     private static final int BYTES_MAX = 2 << 20;
 
-    /// As in RocketMQ.
+    /// The maximum number of messages in one response, which is the same as in RocketMQ.
     @Limit(of = "messages in one response", beyond = "the response is shorter")
     private static final int MESSAGES_MAX = 32;
 
@@ -50,7 +51,7 @@ public final class ReceiveRequests {
     @Limit(of = "wait for messages in one call", unit = Limit.Unit.MILLISECONDS, beyond = "the call returns earlier")
     private static final long POLLING_MILLIS_MAX = Duration.ofMinutes(1).toMillis();
 
-    /// The response has to arrive before the deadline of the request.
+    /// How long before the request's deadline the wait ends, so that the response arrives in time.
     private static final long DEADLINE_MARGIN_MILLIS = 500;
 
     private final MessagingAccess access;
@@ -75,7 +76,8 @@ public final class ReceiveRequests {
         this.clock = clock;
     }
 
-    /// Ends the call in any case. To be called within the handler itself.
+    /// Serves a receive request, and completes the call on success and on failure. Call this in the
+    /// gRPC handler itself.
     public void receive(
             ClientCall client, ReceiveMessageRequest request, ServerCallStreamObserver<ReceiveMessageResponse> call) {
         String topic = ResourceNames.topic(request.getMessageQueue().getTopic());
@@ -83,7 +85,7 @@ public final class ReceiveRequests {
         var abandoned = new CompletableFuture<Void>();
         var memory = budget.open();
         long waitMillis = waitMillis(request);
-        // The settings of a client create its group.
+        // A client's group is created when its settings arrive. Without a session, create the group here.
         var ready = sessions.find(client) == null
                 ? settings.group(client, group).thenAccept(_ -> {})
                 : CompletableFuture.<Void>completedFuture(null);
@@ -142,7 +144,9 @@ public final class ReceiveRequests {
         return new Take(topic, group, filter, count, BYTES_MAX, millis, false, lease, lease != 0);
     }
 
-    /// RocketMQ ignores empty tags. The space keeps a tag that begins with `sql:` from being a condition.
+    /// Converts a RocketMQ filter to the syntax of [MessageFilter]. Empty tags are dropped, as in
+    /// RocketMQ. A tag that starts with `sql:` gets a leading space, so that it is not parsed as a
+    /// condition.
     static String filter(FilterExpression filter) {
         return filter.getType() == FilterType.SQL
                 ? MessageFilter.SQL + filter.getExpression()
@@ -166,7 +170,7 @@ public final class ReceiveRequests {
     }
 
     private static long waitMillis(ReceiveMessageRequest request) {
-        // Early clients do not have the field: they would ask again and again without a pause.
+        // Early clients do not send this field. Without a default wait, they would poll in a tight loop.
         long millis = request.hasLongPollingTimeout()
                 ? Math.clamp(WireTimes.millis(request.getLongPollingTimeout()), 0, POLLING_MILLIS_MAX)
                 : ServerSettings.POLLING_MILLIS;

@@ -35,9 +35,11 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// What producers do: send messages, decide about transactional ones, and recall delayed ones.
+/// Handles the requests of producers: send messages, commit or roll back transactional messages,
+/// and recall delayed messages.
 public final class SendRequests {
-    /// How long after its message a sender is asked, unless it names another time.
+    /// The time after which the server asks the producer about an undecided transactional message,
+    /// unless the message specifies another time.
     private static final long CHECK_AFTER_MILLIS = 6_000;
 
     private final MessagingAccess access;
@@ -63,7 +65,8 @@ public final class SendRequests {
         if (unconfirmed.isEmpty()) {
             return sendAuthorized(client, request);
         }
-        // Nothing is decompressed without the permission, which another member may just have granted.
+        // Check the permission before decompressing. Use a linearizable read, because it may just have been granted
+        // through another member.
         ReadPermission toAll = (authorizer, caller) -> unconfirmed.stream()
                 .map(topic -> MessagingAccess.toSend(topic).check(authorizer, caller))
                 .filter(Objects::nonNull)

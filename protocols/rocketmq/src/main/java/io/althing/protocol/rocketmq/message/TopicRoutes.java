@@ -28,16 +28,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/// Where clients find topics: at the addresses that they are connected to, as every member serves all
-/// topics.
+/// Answers the route and assignment queries of gRPC clients. Every member serves all topics, so a
+/// route simply names the addresses that the client already uses.
 public final class TopicRoutes {
-    /// The server chooses the queue.
+    /// The queue id in an assignment, which means that the server chooses the queues.
     private static final int ANY_QUEUE = -1;
 
     private final MessagingAccess access;
     private final boolean createsTopics;
 
-    /// @param createsTopics whether a topic begins to exist when a client names it
+    /// @param createsTopics whether a missing topic is created when a client asks for its route
     public TopicRoutes(MessagingAccess access, boolean createsTopics) {
         this.access = access;
         this.createsTopics = createsTopics;
@@ -54,7 +54,8 @@ public final class TopicRoutes {
                         .build());
     }
 
-    /// Every consumer can get messages of all queues: the cluster distributes them.
+    /// Returns a single assignment that stands for all queues, because the cluster itself
+    /// distributes the messages among the consumers.
     public CompletableFuture<QueryAssignmentResponse> assignment(ClientCall client, QueryAssignmentRequest request) {
         checkEndpoints(request.getEndpoints());
         return topic(client, request.getTopic())

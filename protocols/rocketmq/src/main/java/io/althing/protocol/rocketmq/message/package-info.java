@@ -1,4 +1,4 @@
-/// What requests of clients do with topics, messages and groups.
+/// Handles the requests of gRPC clients about topics, messages and consumer groups.
 @NullMarked
 package io.althing.protocol.rocketmq.message;
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.InflaterInputStream;
 
-/// Translates the messages of classic clients.
+/// Converts messages between the wire format of classic clients and the stored [Message].
 public final class ClassicMessages {
     private static final String FLAG = "rocketmq.flag";
     private static final int MAGIC = 0xDAA320A7;
@@ -36,12 +36,14 @@ public final class ClassicMessages {
 
     /// A message as a producer has sent it.
     ///
-    /// @param properties with those that say how to send it
+    /// @param properties all properties that were sent, including those that only control the
+    ///     sending and are not stored
     public record Sent(Message message, SortedMap<String, String> properties) {}
 
     private ClassicMessages() {}
 
-    /// Reads the only message of a request. Authorise the request first: it may be decompressed.
+    /// Parses the single message of a send request. Authorise the request first, because this may
+    /// decompress the body.
     public static Sent read(RemotingFrame request) {
         int flags = request.integer("sysFlag", 0);
         Bytes body = (flags & COMPRESSED) == 0 ? request.body() : inflate(request.body(), flags >> METHOD_SHIFT & 7);
@@ -100,7 +102,8 @@ public final class ClassicMessages {
         return new Sent(message, given);
     }
 
-    /// Other clients could not read a compressed body.
+    /// Decompresses a zlib body. Bodies are stored uncompressed, so that clients of other protocols
+    /// can read them.
     private static Bytes inflate(Bytes body, int method) {
         if (method == LZ4 || method == ZSTD) {
             throw RemotingResult.BAD_MESSAGE.because("bodies in LZ4 or zstd are not supported: use the producer's"
@@ -118,12 +121,13 @@ public final class ClassicMessages {
         }
     }
 
-    /// Returns how often a message was sent back.
+    /// Returns how many times consumers have sent a message back for a retry.
     public static int retries(Message message) {
         return integer(message, Message.RETRIES);
     }
 
-    /// Senders with other protocols can set any property.
+    /// Returns a numeric property, or 0 if it is missing or not a number. Senders that use other
+    /// protocols can set any value.
     private static int integer(Message message, String name) {
         try {
             return Integer.parseInt(message.properties().getOrDefault(name, "0"));
@@ -132,9 +136,9 @@ public final class ClassicMessages {
         }
     }
 
-    /// Writes a message as consumers get it.
+    /// Encodes a message in the format in which classic consumers receive it.
     ///
-    /// @param more properties of this delivery
+    /// @param more additional properties for this delivery
     public static void write(
             ByteBuf out,
             String topic,
@@ -162,12 +166,13 @@ public final class ClassicMessages {
         out.setInt(start, out.writerIndex() - start);
     }
 
-    /// Returns all properties of a message as one text.
+    /// Returns all properties of a message, encoded as one string in RocketMQ's format.
     public static String propertiesOf(Message message) {
         return new String(ClassicProperties.format(properties(message, Map.of())), StandardCharsets.UTF_8);
     }
 
-    /// Those that clients need come first.
+    /// Returns the properties to send with a message. The properties that clients need come first,
+    /// because later ones are dropped if they do not fit.
     private static Map<String, String> properties(Message message, Map<String, String> more) {
         var all = new LinkedHashMap<>(more);
         all.put(ClassicProperties.ID, message.id());
@@ -179,7 +184,7 @@ public final class ClassicMessages {
         }
         all.put(ClassicProperties.KEYS, String.join(" ", message.keys()));
         if (message.properties().containsKey(ClassicProperties.REPLY_TO)) {
-            // The consumer derives the topic of its reply from it.
+            // The consumer derives the name of the reply topic from this property.
             all.put("CLUSTER", ClassicNames.CLUSTER);
         }
         all.values().removeIf(String::isEmpty);
@@ -191,7 +196,8 @@ public final class ClassicMessages {
         return all;
     }
 
-    /// Returns an address and its port in 8 bytes. Old clients know no IPv6: such an address is 0.
+    /// Packs an IPv4 address and its port into 8 bytes. An IPv6 address is encoded as 0, because
+    /// old clients do not support IPv6.
     static long host(InetSocketAddress address) {
         int ip = address.getAddress() instanceof Inet4Address known
                 ? ByteBuffer.wrap(known.getAddress()).getInt()

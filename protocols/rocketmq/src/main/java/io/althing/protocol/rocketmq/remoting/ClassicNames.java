@@ -6,23 +6,26 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The names that classic clients see.
+/// Defines the cluster and broker names that classic clients see, and converts topic names between
+/// their form and the internal form.
 public final class ClassicNames {
     public static final String CLUSTER = "DefaultCluster";
 
-    /// All members are this one broker, so a queue is the same at each of them.
+    /// The broker name that all members share, so that a queue has the same identity at every
+    /// member.
     public static final String BROKER = "althing";
 
-    /// A producer asks for the route of this topic if its own has none.
+    /// The template topic. A producer asks for its route if the producer's own topic has no route.
     public static final String TEMPLATE_TOPIC = "TBW102";
 
     private static final String DEAD_LETTERS = "%DLQ%";
 
     private ClassicNames() {}
 
-    /// Returns the name here of the topic that a client names.
+    /// Converts a client's topic name to the internal name. Only the names of dead-letter topics
+    /// differ.
     ///
-    /// @throws IllegalArgumentException if no topic can have it
+    /// @throws IllegalArgumentException if the name is not a valid topic name
     public static String topic(String name) {
         return MessagingNames.check(
                 "topic",
@@ -35,7 +38,7 @@ public final class ClassicNames {
         return topic(request.text("topic"));
     }
 
-    /// Returns the name under which clients know a topic.
+    /// Converts an internal topic name to the name that clients use.
     public static String ofTopic(String topic) {
         return ConsumerGroup.isDeadLetters(topic)
                 ? DEAD_LETTERS
@@ -45,13 +48,13 @@ public final class ClassicNames {
                 : topic;
     }
 
-    /// Returns the group whose retries a topic has; null for other topics.
+    /// Returns the group that a retry topic belongs to, or null if the topic is not a retry topic.
     public static @Nullable String groupOfRetries(String topic) {
         String prefix = ConsumerGroup.retries("");
         return topic.startsWith(prefix) ? topic.substring(prefix.length()) : null;
     }
 
-    /// Returns a queue for JSON.
+    /// Returns the fields that identify a queue in RocketMQ's JSON.
     public static Map<String, Object> queue(String topic, int queue) {
         return new TreeMap<>(Map.of("brokerName", BROKER, "queueId", queue, "topic", ofTopic(topic)));
     }

@@ -9,7 +9,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The properties of a message as one text. They include what a [Message] has fields for.
+/// Parses and formats the single string in which the classic protocol carries all properties of a
+/// message. It also carries values that are fields of a [Message], such as the id and the tag.
 public final class ClassicProperties {
     static final String ID = "UNIQ_KEY";
     static final String TAG = "TAGS";
@@ -20,8 +21,9 @@ public final class ClassicProperties {
     public static final String PRODUCER_GROUP = "PGROUP";
     public static final String REPLY_TO = "REPLY_TO_CLIENT";
 
-    /// They say how to send a message, or were added when it was delivered. A consumer that passes a message
-    /// on must not repeat them.
+    /// The properties that are not stored as properties. They map to fields of the message, control
+    /// the sending, or are added at delivery. A consumer that forwards a message must not carry
+    /// them over.
     static final Set<String> NOT_STORED = Set.of(
             ID,
             TAG,
@@ -43,10 +45,12 @@ public final class ClassicProperties {
             Message.ORIGINAL_TOPIC,
             Message.RETRIES);
 
-    /// Counts the properties that a consumer does not get.
+    /// The property that tells a consumer how many properties were omitted because they did not
+    /// fit.
     private static final String OMITTED = "althing.omitted-properties";
 
-    /// Their length has 15 bits. The rest is for [#OMITTED].
+    /// The maximum size of the encoded properties. Their length field has 15 bits, and some room is
+    /// reserved for [#OMITTED].
     private static final int BYTES_MAX = Short.MAX_VALUE - 64;
 
     private static final char AFTER_NAME = 1;
@@ -68,8 +72,9 @@ public final class ClassicProperties {
         return properties;
     }
 
-    /// Senders with other protocols can set properties that do not fit this format. A client would then skip
-    /// the rest of the response, so the last ones are left out, and the separators are replaced.
+    /// Encodes properties as one string. Senders that use other protocols can set properties that
+    /// do not fit this format, which would make a client skip the rest of the response. So
+    /// properties beyond the size limit are omitted, and separator characters are replaced.
     static byte[] format(Map<String, String> properties) {
         var out = new ByteArrayOutputStream();
         int omitted = 0;
@@ -95,12 +100,16 @@ public final class ClassicProperties {
         return text.replace(AFTER_NAME, '\uFFFD').replace(AFTER_VALUE, '\uFFFD');
     }
 
-    /// @param level from 1; one beyond the last is the last
+    /// Returns the delay of one of RocketMQ's 18 delay levels.
+    ///
+    /// @param level the level, starting at 1. A level above the last counts as the last
     public static long delayMillis(long level) {
         return 1_000L * DELAY_SECONDS.get(Math.clamp(level, 1, DELAY_SECONDS.size()) - 1);
     }
 
-    /// @throws IllegalArgumentException if the property is no number
+    /// Returns the value of a numeric property, or `otherwise` if it is absent.
+    ///
+    /// @throws IllegalArgumentException if the property is not a number
     public static long number(Map<String, String> properties, String name, long otherwise) {
         try {
             return properties.get(name) instanceof String value ? Long.parseLong(value) : otherwise;

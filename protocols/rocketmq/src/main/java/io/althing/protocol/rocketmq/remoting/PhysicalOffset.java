@@ -5,8 +5,9 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/// What RocketMQ calls the offset in the commit log: one number by which a consumer names a message that it
-/// sends back. Here it has the queue, the offset in the queue, and some bits of the topic's name.
+/// A single number that identifies a stored message, for example when a consumer sends it back. In
+/// RocketMQ it is the offset in the commit log. Here it packs a hash of the topic's name, the
+/// queue, and the offset in the queue.
 public record PhysicalOffset(long value) {
     private static final int OFFSET_BITS = 40;
     private static final int QUEUE_BITS = 6;
@@ -16,7 +17,8 @@ public record PhysicalOffset(long value) {
         return new PhysicalOffset((markOf(topic) << QUEUE_BITS | position.queue()) << OFFSET_BITS | position.offset());
     }
 
-    /// A topic of retries never has the mark of the topic that its messages were sent to.
+    /// Returns the bits that identify a topic: a hash of its name, and one bit for retry topics. A
+    /// retry topic therefore never has the same mark as the original topic of its messages.
     private static long markOf(String topic) {
         long isRetries = ClassicNames.groupOfRetries(topic) == null ? 0 : 1;
         return isRetries << HASH_BITS | Math.floorMod(topic.hashCode(), 1 << HASH_BITS);
@@ -34,7 +36,8 @@ public record PhysicalOffset(long value) {
         return value & (1L << OFFSET_BITS) - 1;
     }
 
-    /// Returns the id that a broker gives to a message: its address, its port and this number.
+    /// Returns the id that a RocketMQ broker assigns to a message: the broker's address and port,
+    /// and this number, in hexadecimal.
     public String messageId(InetSocketAddress broker) {
         var id = ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(ClassicMessages.host(broker))

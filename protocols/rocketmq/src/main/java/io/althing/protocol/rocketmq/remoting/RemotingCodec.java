@@ -14,9 +14,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Reads and writes frames. A frame that cannot be read ends the connection.
+/// Decodes and encodes the frames of the classic protocol. A frame that cannot be decoded closes
+/// the connection.
 public final class RemotingCodec extends ByteToMessageDecoder {
-    /// The largest message, and as much again for what is sent with it.
+    /// The maximum size of a frame. It allows for the largest message, and as much again for the
+    /// data that is sent with it.
     @Limit(of = "request of a classic client", unit = Limit.Unit.BYTES, beyond = "the connection is closed")
     private static final int FRAME_BYTES_MAX = 8 << 20;
 
@@ -47,7 +49,7 @@ public final class RemotingCodec extends ByteToMessageDecoder {
                 out.add(encoding == 0 ? readJson(header, body) : readBinary(header, body));
             }
         } catch (RuntimeException e) {
-            // Otherwise they would be looked at again when the connection is closed.
+            // Discard the remaining bytes, or Netty would decode them again when the connection closes.
             in.skipBytes(in.readableBytes());
             throw new CorruptedFrameException(
                     "this is no frame of RocketMQ's classic protocol of at most " + FRAME_BYTES_MAX + " bytes", e);

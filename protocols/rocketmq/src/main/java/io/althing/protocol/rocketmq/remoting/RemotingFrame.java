@@ -3,11 +3,11 @@ package io.althing.protocol.rocketmq.remoting;
 import io.althing.store.data.Bytes;
 import java.util.Map;
 
-/// A request or a response.
+/// A request or a response of the classic protocol.
 ///
-/// @param code a [RemotingRequest], or a [RemotingResult] in a response
-/// @param opaque the number of the request
-/// @param isBinary whether the header is binary instead of JSON
+/// @param code the code of a [RemotingRequest], or of a [RemotingResult] in a response
+/// @param opaque the id of the request, which its response repeats
+/// @param isBinary whether the header is encoded in binary instead of JSON
 public record RemotingFrame(
         int code,
         String language,
@@ -21,7 +21,8 @@ public record RemotingFrame(
     private static final int RESPONSE = 1;
     private static final int ONE_WAY = 2;
 
-    /// RocketMQ 4.9.4. Clients decide by it what they may ask for.
+    /// The version that the server reports: RocketMQ 4.9.4. Clients use it to decide which requests
+    /// they may send.
     private static final int VERSION = 401;
 
     /// Returns a request that needs no response.
@@ -50,6 +51,8 @@ public record RemotingFrame(
         return (flags & ONE_WAY) != 0;
     }
 
+    /// Returns the value of a required header field.
+    ///
     /// @throws IllegalArgumentException if the field is missing
     public String text(String name) {
         if (fields.get(name) instanceof String value) {
@@ -62,7 +65,9 @@ public record RemotingFrame(
         return fields.getOrDefault(name, otherwise);
     }
 
-    /// @throws IllegalArgumentException if the field is missing, or no number
+    /// Returns the value of a required numeric header field.
+    ///
+    /// @throws IllegalArgumentException if the field is missing or is not a number
     public long number(String name) {
         try {
             return Long.parseLong(text(name));
@@ -75,7 +80,7 @@ public record RemotingFrame(
         return text(name, "").isEmpty() ? otherwise : number(name);
     }
 
-    /// As [#number(String)]; a number beyond the range is the nearest one within it.
+    /// Returns the same value as [#number(String)], clamped to the range of `int`.
     public int integer(String name) {
         return Math.clamp(number(name), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }

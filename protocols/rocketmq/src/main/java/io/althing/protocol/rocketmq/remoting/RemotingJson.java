@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// JSON as RocketMQ has it: the keys of a map can be objects. What cannot be read throws an
-/// [IllegalArgumentException].
+/// Reads and writes RocketMQ's dialect of JSON, in which the keys of a map can be objects. Input
+/// that cannot be parsed causes an [IllegalArgumentException].
 public final class RemotingJson {
     private RemotingJson() {}
 
-    /// @param value a map, a collection, a text, a number or a boolean
+    /// Encodes a value as JSON.
+    ///
+    /// @param value a map, a collection, a string, a number or a boolean
     public static String write(Object value) {
         return switch (value) {
             case Map<?, ?> map ->
@@ -45,7 +47,7 @@ public final class RemotingJson {
         throw new IllegalArgumentException("the request needs an object in JSON");
     }
 
-    /// Returns an empty text if the field is missing.
+    /// Returns a field as a string, or an empty string if the field is missing.
     public static String text(JsonObject object, String name) {
         return object.get(name) instanceof JsonPrimitive value ? value.getAsString() : "";
     }
@@ -55,12 +57,12 @@ public final class RemotingJson {
         return text.isEmpty() ? otherwise : Long.parseLong(text);
     }
 
-    /// Returns an empty object if the field is missing.
+    /// Returns a field that holds an object, or an empty object if the field is missing.
     public static JsonObject object(JsonObject object, String name) {
         return object.get(name) instanceof JsonObject value ? value : new JsonObject();
     }
 
-    /// Returns no objects if the field is missing.
+    /// Returns the objects in an array field, or an empty list if the field is missing.
     public static List<JsonObject> objects(JsonObject object, String name) {
         List<JsonElement> all = object.get(name) instanceof JsonArray array ? array.asList() : List.of();
         return all.stream()

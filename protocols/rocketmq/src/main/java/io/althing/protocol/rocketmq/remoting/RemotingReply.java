@@ -3,9 +3,9 @@ package io.althing.protocol.rocketmq.remoting;
 import io.althing.store.data.Bytes;
 import java.util.Map;
 
-/// What a response says.
+/// The content of a response to a classic client: its result code, header fields and body.
 ///
-/// @param remark for people; empty for none
+/// @param remark a message for human readers; empty if there is none
 public record RemotingReply(RemotingResult result, String remark, Map<String, String> fields, Bytes body) {
     public static final RemotingReply OK = of(Map.of());
 
@@ -17,7 +17,7 @@ public record RemotingReply(RemotingResult result, String remark, Map<String, St
         return of(Map.of("offset", Long.toString(offset)));
     }
 
-    /// @param value maps, lists, texts and numbers: see [RemotingJson#write]
+    /// Returns a successful reply whose body is the value, encoded by [RemotingJson#write].
     public static RemotingReply ofJson(Object value) {
         return new RemotingReply(RemotingResult.OK, "", Map.of(), Bytes.utf8(RemotingJson.write(value)));
     }

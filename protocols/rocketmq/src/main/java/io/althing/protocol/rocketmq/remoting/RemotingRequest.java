@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The requests that are served, with their codes.
+/// The request types of the classic protocol that this server supports, with their codes.
 public enum RemotingRequest {
     SEND(10),
     PULL(11),
@@ -50,13 +50,13 @@ public enum RemotingRequest {
     ONE_GROUP(352),
     LITE_PULL(361);
 
-    /// To a client: it is asked about a transaction.
+    /// The code of the request that asks a producer for the outcome of a transaction.
     public static final int CHECK_TRANSACTION = 39;
 
-    /// To a client: its group has other members.
+    /// The code of the request that notifies a consumer that the members of its group have changed.
     public static final int MEMBERS_CHANGED = 40;
 
-    /// To a client: the reply to one of its messages.
+    /// The code of the request that delivers the reply to one of a producer's messages.
     public static final int REPLY_ARRIVED = 326;
 
     private static final Map<Integer, RemotingRequest> BY_CODE =
@@ -68,7 +68,8 @@ public enum RemotingRequest {
         this.code = code;
     }
 
-    /// Throws [RemotingResult#UNSUPPORTED] for a request that is not served.
+    /// Returns the request type for a code. Throws an exception with the result
+    /// [RemotingResult#UNSUPPORTED] if the server does not support that code.
     public static RemotingRequest of(int code) {
         if (BY_CODE.get(code) instanceof RemotingRequest request) {
             return request;

@@ -7,7 +7,7 @@ import io.althing.store.data.Bytes;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
-/// The codes of responses.
+/// The result codes in the responses of the classic protocol.
 public enum RemotingResult {
     OK(0),
     ERROR(1),
@@ -26,7 +26,7 @@ public enum RemotingResult {
     NO_GROUP(26),
     NOT_ONLINE(206);
 
-    /// Ends a request with a result.
+    /// An exception that aborts a request with a specific result code.
     private static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -48,7 +48,8 @@ public enum RemotingResult {
         return new RemotingReply(this, remark, Map.of(), Bytes.EMPTY);
     }
 
-    /// Returns an exception for [#replyTo]. A read of the state returns a [#reply] instead.
+    /// Returns an exception that [#replyTo] turns into a reply with this result. Inside a read of
+    /// the state, return a [#reply] instead of throwing this exception.
     public RuntimeException because(String remark) {
         return new Refused(this, remark);
     }

@@ -1,4 +1,5 @@
-/// The wire format of RocketMQ's classic protocol, which it calls remoting: frames, codes and messages.
+/// Encodes and decodes RocketMQ's classic protocol, which RocketMQ calls remoting: its frames,
+/// codes and messages.
 @NullMarked
 package io.althing.protocol.rocketmq.remoting;
 

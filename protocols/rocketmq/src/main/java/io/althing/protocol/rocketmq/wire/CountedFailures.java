@@ -6,8 +6,8 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Translates the failures of requests, and counts those that are not the client's mistake. Any
-/// thread.
+/// Converts the failures of requests into statuses, and counts the failures that are not the
+/// client's fault. Thread-safe.
 public final class CountedFailures {
     private static final Set<Code> OF_CLUSTER =
             EnumSet.of(Code.HA_NOT_AVAILABLE, Code.INTERNAL_ERROR, Code.TOO_MANY_REQUESTS);

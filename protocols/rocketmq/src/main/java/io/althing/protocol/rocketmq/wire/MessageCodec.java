@@ -19,8 +19,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.TreeMap;
 
-/// Translates messages. What RocketMQ's clients want back, and messages here have no field for, is in
-/// properties that begin with [#RESERVED].
+/// Converts messages between RocketMQ's gRPC API and the stored form. Details that RocketMQ's
+/// clients expect back, and for which a stored message has no field, are kept in properties whose
+/// names start with [#RESERVED].
 public final class MessageCodec {
     private static final String RESERVED = "rocketmq.";
     private static final String BORN_HOST = RESERVED + "born-host";
@@ -29,8 +30,10 @@ public final class MessageCodec {
 
     private MessageCodec() {}
 
-    /// @param expansion of the whole request
-    /// @throws StatusException if it is not valid
+    /// Validates a message that a producer has sent, and converts it to the stored form.
+    ///
+    /// @param expansion limits the decompressed size of the whole request
+    /// @throws StatusException if the message is not valid
     public static Message read(apache.rocketmq.v2.Message sent, Expansion expansion) {
         SystemProperties system = sent.getSystemProperties();
         if (system.getMessageId().isEmpty()) {
@@ -58,7 +61,8 @@ public final class MessageCodec {
         }
     }
 
-    /// Adds what only RocketMQ's clients know, if it fits into the message.
+    /// Adds the RocketMQ-specific details as properties. Returns the message unchanged if they
+    /// would make it too large.
     private static Message withDetails(Message message, SystemProperties system) {
         var properties = new TreeMap<>(message.properties());
         putIfPresent(properties, BORN_HOST, system.getBornHost());
@@ -110,7 +114,8 @@ public final class MessageCodec {
         }
     }
 
-    /// Other clients could not read a compressed body.
+    /// Returns the uncompressed body. Bodies are stored uncompressed, so that clients of other
+    /// protocols can read them.
     private static Bytes body(apache.rocketmq.v2.Message sent, Expansion expansion) {
         ByteString body = sent.getBody();
         if (body.isEmpty()) {
@@ -136,13 +141,16 @@ public final class MessageCodec {
         }
     }
 
-    /// When a message is to be delivered, in milliseconds since 1970; 0 for at once.
+    /// Returns when a message is to be delivered, in milliseconds since 1970, or 0 for immediate
+    /// delivery.
     public static long deliveryMillis(SystemProperties system) {
         return system.hasDeliveryTimestamp() ? WireTimes.millis(system.getDeliveryTimestamp()) : 0;
     }
 
-    /// @param topic as the client names it
-    /// @param system what belongs to this delivery
+    /// Converts a stored message to the form in which gRPC clients receive it.
+    ///
+    /// @param topic the topic as the client names it
+    /// @param system the properties that are specific to this delivery, such as the receipt handle
     public static apache.rocketmq.v2.Message write(Resource topic, Message message, SystemProperties.Builder system) {
         var properties = new TreeMap<>(message.properties());
         system.setMessageId(message.id())
@@ -166,7 +174,7 @@ public final class MessageCodec {
             system.setTraceContext(trace);
         }
         String deliveryMillis = properties.remove(DELIVERY_MILLIS);
-        // Senders with other protocols can set any property.
+        // Check the format, because senders that use other protocols can set any property.
         if (deliveryMillis != null && deliveryMillis.matches("\\d{1,15}")) {
             system.setDeliveryTimestamp(WireTimes.timestamp(Long.parseLong(deliveryMillis)))
                     .setMessageType(MessageType.DELAY);
@@ -184,8 +192,9 @@ public final class MessageCodec {
                 .build();
     }
 
-    /// Clients discard messages without a digest. RocketMQ sends MD5. The API also has CRC32, but the
-    /// clients for Java, Python and Node.js each expect another text for it.
+    /// Computes the MD5 digest of a body, as RocketMQ does. Clients discard messages without a
+    /// digest. The API also allows CRC32, but the Java, Python and Node.js clients each expect it
+    /// in a different format.
     private static Digest digest(Bytes body) {
         try {
             byte[] md5 = MessageDigest.getInstance("MD5").digest(body.array());

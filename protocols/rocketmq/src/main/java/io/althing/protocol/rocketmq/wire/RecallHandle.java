@@ -2,17 +2,18 @@ package io.althing.protocol.rocketmq.wire;
 
 import apache.rocketmq.v2.Code;
 
-/// Names a message that is delivered later, to recall it.
+/// Identifies a delayed message, so that its producer can recall it before it is delivered.
 ///
-/// @param dueMillis and `scheduled`: see
+/// @param dueMillis the time at which the message is due
+/// @param scheduled the number of the scheduled entry; see
 ///     [io.althing.feature.messaging.state.MessagingOperation.CancelScheduled]
-/// @param messageId as the sender chose it
+/// @param messageId the id that the producer gave the message
 public record RecallHandle(long dueMillis, long scheduled, String messageId) {
     private static final int PARTS = 3;
 
-    /// Reads what [#toString] wrote.
+    /// Parses a handle that [#toString] has produced.
     ///
-    /// @throws StatusException if it is no handle
+    /// @throws StatusException if the text is not a recall handle
     public static RecallHandle parse(String text) {
         String[] parts = text.split("-", PARTS);
         try {

@@ -7,13 +7,16 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.feature.messaging.state.model.MessagingNames;
 import java.util.List;
 
-/// The names of topics and groups here. Those in a namespace begin with it and a percent sign.
+/// Converts the topic and group names of gRPC clients to internal names. A name in a namespace
+/// becomes `namespace%name`.
 public final class ResourceNames {
     private static final String DEAD_LETTERS = "%DLQ%";
 
     private ResourceNames() {}
 
-    /// @throws StatusException if it cannot be the name of a topic
+    /// Returns the internal name of a topic.
+    ///
+    /// @throws StatusException if the name is not a valid topic name
     public static String topic(Resource topic) {
         String name = topic.getName();
         return name.startsWith(DEAD_LETTERS)
@@ -22,15 +25,18 @@ public final class ResourceNames {
                 : inNamespace(topic, name, Code.ILLEGAL_TOPIC);
     }
 
-    /// @throws StatusException if it cannot be the name of a group
+    /// Returns the internal name of a consumer group.
+    ///
+    /// @throws StatusException if the name is not a valid group name
     public static String group(Resource group) {
         return inNamespace(group, group.getName(), Code.ILLEGAL_CONSUMER_GROUP);
     }
 
-    /// Returns a request, or a part of one, whose topics and groups all have a namespace. The client for
-    /// Node.js names it in the messages that it sends, but not when it receives them.
+    /// Returns a copy of a request, or of a part of it, in which every topic and group has a
+    /// namespace. This is needed because the Node.js client sets the namespace when it sends
+    /// messages, but not when it receives them.
     ///
-    /// @param namespace for those without one
+    /// @param namespace the namespace for topics and groups that have none
     @SuppressWarnings("unchecked") // each case returns a value of the type that it got
     public static <T> T withNamespace(T value, String namespace) {
         return (T)

@@ -4,8 +4,8 @@ import apache.rocketmq.v2.Code;
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
 
-/// A request that is refused with one of RocketMQ's codes. As a [RequestException], it passes through a
-/// read of the state, which logs other exceptions as defects.
+/// Refuses a request with one of RocketMQ's status codes. It extends [RequestException] so that it
+/// can be thrown inside a read of the state, which logs all other exceptions as defects.
 public final class StatusException extends RequestException {
     private static final long serialVersionUID = 1;
 

@@ -10,7 +10,8 @@ import io.althing.store.command.CommandResult.Failure;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 
-/// The results of requests, which RocketMQ's clients find in responses, not in gRPC's status.
+/// Builds the status of a response, and maps failures to RocketMQ's codes. Clients read this status
+/// from the response message, not from gRPC's status.
 public final class Statuses {
     public static final Status OK =
             Status.newBuilder().setCode(Code.OK).setMessage("OK").build();
@@ -25,7 +26,7 @@ public final class Statuses {
         return switch (failure) {
             case CompletionException outer when outer.getCause() != null -> of(outer.getCause());
             case StatusException refused -> of(refused.code(), message(refused));
-            // A read of the state wraps what it does not know.
+            // A read of the state wraps unexpected exceptions, so unwrap the cause.
             case RequestException outer when outer.defect() != null -> of(outer.defect());
             case RequestException error -> of(code(error), RequestErrors.plainText(error));
             case IllegalArgumentException invalid -> of(Code.BAD_REQUEST, message(invalid));
@@ -51,7 +52,7 @@ public final class Statuses {
             case PERMISSION_DENIED -> Code.FORBIDDEN;
             case INVALID_ARGUMENT -> Code.BAD_REQUEST;
             case RESOURCE_EXHAUSTED -> Code.TOO_MANY_REQUESTS;
-            // Clients repeat the request.
+            // Clients retry the request after this code.
             case UNAVAILABLE -> Code.HA_NOT_AVAILABLE;
             default -> Code.INTERNAL_ERROR;
         };
@@ -65,7 +66,7 @@ public final class Statuses {
             case NO_SUCH_TRANSACTION, DECIDED -> Code.INVALID_TRANSACTION_ID;
             case NOT_SCHEDULED -> Code.MESSAGE_NOT_FOUND;
             case HANDLE_EXPIRED -> Code.INVALID_RECEIPT_HANDLE;
-            // Another one follows soon.
+            // The client soon gets a new lease, so let it retry.
             case NO_SUCH_LEASE -> Code.HA_NOT_AVAILABLE;
             case BAD_FILTER, OTHER_FILTER -> Code.ILLEGAL_FILTER_EXPRESSION;
             case TOPIC_FULL -> Code.TOO_MANY_REQUESTS;

@@ -3,19 +3,21 @@ package io.althing.protocol.rocketmq.wire;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Timestamp;
 
-/// Times on the wire, in milliseconds here.
+/// Converts protobuf durations and timestamps from and to milliseconds.
 public final class WireTimes {
     private static final int SECOND_MILLIS = 1_000;
     private static final int MILLI_NANOS = 1_000_000;
 
     private WireTimes() {}
 
-    /// @throws ArithmeticException if it is longer than time
+    /// Converts a duration to milliseconds.
+    ///
+    /// @throws ArithmeticException if the result does not fit into a `long`
     public static long millis(Duration duration) {
         return millis(duration.getSeconds(), duration.getNanos());
     }
 
-    /// Since 1970.
+    /// Converts a timestamp to milliseconds since 1970.
     public static long millis(Timestamp timestamp) {
         return millis(timestamp.getSeconds(), timestamp.getNanos());
     }
@@ -31,7 +33,7 @@ public final class WireTimes {
                 .build();
     }
 
-    /// @param millis since 1970
+    /// Converts milliseconds since 1970 to a timestamp.
     public static Timestamp timestamp(long millis) {
         return Timestamp.newBuilder()
                 .setSeconds(Math.floorDiv(millis, SECOND_MILLIS))

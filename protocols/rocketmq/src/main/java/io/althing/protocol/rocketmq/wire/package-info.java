@@ -1,4 +1,5 @@
-/// What RocketMQ's messages on the wire mean here: names, messages, errors.
+/// Converts names, messages, times and errors between RocketMQ's gRPC API and the messaging
+/// feature.
 @NullMarked
 package io.althing.protocol.rocketmq.wire;
 
