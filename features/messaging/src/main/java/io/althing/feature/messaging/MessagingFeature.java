@@ -20,7 +20,7 @@ import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.util.List;
 
-/// Topics, messages and consumer groups.
+/// Registers the state machine, the controllers and the native API of messaging with the server.
 public final class MessagingFeature implements Feature {
     @Override
     public String name() {

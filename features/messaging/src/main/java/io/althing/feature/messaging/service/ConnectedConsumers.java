@@ -15,10 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// What one member owes the consumers that are or were connected to it, and [ConsumerUpkeep] does. Any
-/// thread.
+/// The pending work of one member for its current and former consumers: leases to renew, and
+/// messages to give back. [ConsumerUpkeep] does that work. Thread-safe.
 public final class ConnectedConsumers {
-    /// Beyond this, the messages of a request are delivered again only when their delivery expires.
+    /// The maximum number of queued give-backs. Further ones are dropped, and their messages are
+    /// redelivered only when the delivery expires.
     private static final int GIVE_BACKS_MAX = 100_000;
 
     record GiveBack(Caller caller, StopWaiting request) {}
@@ -34,15 +35,17 @@ public final class ConnectedConsumers {
         this.member = member;
     }
 
-    /// Returns a lease for a consumer that stays connected to this member. Close it when that ends.
+    /// Returns a new lease for a consumer that is connected to this member. Close the lease when
+    /// the consumer disconnects.
     public ConsumerLease newLease() {
         return new ConsumerLease(this);
     }
 
-    /// Ends a request whose client does not get its messages, and returns them. Repeats this until the cluster
-    /// has done it: else the request would keep its messages, or take the next ones.
+    /// Cancels a request for messages whose client will not receive them, and returns those
+    /// messages to the group. Retries in the background after temporary failures, because the
+    /// request would otherwise keep its messages or take the next ones.
     ///
-    /// @return the outcome of the first time
+    /// @return the outcome of the first attempt
     public CompletableFuture<ModuleResponse> giveBack(Caller caller, StopWaiting request) {
         Command command;
         try {
@@ -57,7 +60,8 @@ public final class ConnectedConsumers {
         });
     }
 
-    /// As [#giveBack], once no request that was sent before this call is under way.
+    /// Schedules a [#giveBack] for later, when no request that was sent before this call can still
+    /// be in flight.
     public void giveBackLater(Caller caller, StopWaiting request) {
         giveBacks.offer(new GiveBack(caller, request));
     }

@@ -12,10 +12,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// A lease that this member renews until it is closed: for consumers that are connected to it. If the
-/// member fails, the cluster ends their requests, and delivers their messages to others.
+/// A lease for a consumer that is connected to this member. The member renews it until it is
+/// closed. If the member fails, the lease expires, and the cluster cancels the consumer's waiting
+/// requests and delivers its messages to other consumers.
 ///
-/// Its lock guards the fields that change.
+/// Thread-safe: the object's lock guards the mutable fields.
 public final class ConsumerLease implements AutoCloseable {
     static final Duration TTL = Duration.ofSeconds(10);
 
@@ -36,8 +37,8 @@ public final class ConsumerLease implements AutoCloseable {
         this.member = consumers.member;
     }
 
-    /// Returns the id, after granting the lease if there is none, or if it has expired. Fails with a
-    /// `RequestException`.
+    /// Returns the id of the lease. Grants a new lease first if there is none yet, or if the last
+    /// one has expired. The future fails with a `RequestException`.
     public synchronized CompletableFuture<Long> id() {
         if (current == null || current.isCompletedExceptionally()) {
             current = grant();
@@ -72,8 +73,9 @@ public final class ConsumerLease implements AutoCloseable {
         }
     }
 
-    /// The lease has expired, as after a long pause of this process. All requests that used it report it:
-    /// one that was granted since then stays.
+    /// Records that a lease has expired, for example after a long pause of this process. Every
+    /// request that used the lease reports this, so a newer lease that was granted meanwhile is
+    /// kept.
     synchronized void lost(long id) {
         consumers.leases.remove(id);
         if (id == currentId) {
@@ -85,14 +87,14 @@ public final class ConsumerLease implements AutoCloseable {
         member.write(new Command.RevokeLease(id).onBehalfOf(ControllerContext.MEMBER), _ -> {});
     }
 
-    /// Stops renewing the lease: the consumer can acknowledge its messages until the lease expires, such
-    /// as at another member.
+    /// Stops renewing the lease, without revoking it. Until the lease expires, the consumer can
+    /// still acknowledge its messages, for example through another member.
     public synchronized void leave() {
         isClosed = true;
         consumers.leases.remove(currentId);
     }
 
-    /// Ends the lease: the cluster delivers its messages to others at once.
+    /// Revokes the lease, so that the cluster delivers its messages to other consumers at once.
     @Override
     public synchronized void close() {
         leave();

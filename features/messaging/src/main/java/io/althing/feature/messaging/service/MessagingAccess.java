@@ -31,16 +31,18 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Sends and receives messages on behalf of callers. One for each member: all protocols share it. Any
-/// thread; no method blocks.
+/// Sends and receives messages on behalf of callers. Each member has one instance, which all
+/// protocols share. Thread-safe; no method blocks.
 ///
-/// A future that fails has a [RequestException]. Protocols without gRPC translate it;
-/// [RequestException#reason] returns the reason for programs.
+/// The returned futures fail with a [RequestException], which protocols without gRPC must
+/// translate. [RequestException#reason] returns the machine-readable reason.
 public final class MessagingAccess implements AutoCloseable {
-    /// The share of the cluster's quota that messages may fill: the rest is for all other data.
+    /// The share of the cluster's storage quota up to which new messages are accepted. The rest is
+    /// reserved for other data.
     private static final int QUOTA_PERCENT = 80;
 
-    /// The id of a delivery has these bits after its time, so consumers are served in order.
+    /// The number of random low bits in a delivery id. The high bits are the time, so that waiting
+    /// consumers are served in order of arrival.
     private static final int RANDOM_BITS = 21;
 
     private static final String NO_SUCH_LEASE = MessagingRefusal.NO_SUCH_LEASE.name();
@@ -79,9 +81,10 @@ public final class MessagingAccess implements AutoCloseable {
         return consumers;
     }
 
-    /// All operations take effect in one revision, or none.
+    /// Executes operations atomically: either all take effect in one revision, or none does.
     ///
-    /// @return a result for each of them; fails with the reason of a refusal
+    /// @return one result for each operation. If the request is refused, the future fails with the
+    ///     reason
     public CompletableFuture<List<Result>> send(Caller caller, MessagingOperation... operations) {
         var request = MessagingRequest.of(operations);
         try {
@@ -92,8 +95,9 @@ public final class MessagingAccess implements AutoCloseable {
         return state.write(caller, request, MessagingResponse.class).thenApply(MessagingResponse::results);
     }
 
-    /// Refuses messages for a time too far ahead. Also refuses new messages before they exhaust the quota of
-    /// the cluster, whose alarm would refuse keys, leases and consumers, too. [#send] calls it.
+    /// Throws if a request has messages that are delayed too far, or adds messages while the
+    /// cluster's storage is nearly full. Messages must not exhaust the storage quota, because its
+    /// alarm would also refuse keys, leases and consumers. [#send] calls this method.
     public void admit(MessagingRequest request) {
         request.checkDelays(Math.max(clock.millis(), member.majorityClock().millis()));
         long quotaBytes = context.options().quotaBytes();
@@ -107,7 +111,8 @@ public final class MessagingAccess implements AutoCloseable {
         }
     }
 
-    /// A repeated request is not refused: its sender would conclude that the messages are not stored.
+    /// Returns whether an operation would store new messages. A repeated publish does not, and must
+    /// not be refused: its sender would conclude that the messages are not stored.
     private boolean addsMessages(MessagingOperation operation) {
         return switch (operation) {
             case MessagingOperation.Publish publish -> !readNow(reader -> reader.isRepeated(publish));
@@ -116,19 +121,21 @@ public final class MessagingAccess implements AutoCloseable {
         };
     }
 
-    /// As [#send], for one operation.
+    /// Executes a single operation, like [#send], and returns its result.
     ///
-    /// @param type of its result
+    /// @param type the class of the operation's result
     public <R extends Result> CompletableFuture<R> send(Caller caller, Class<R> type, MessagingOperation operation) {
         return send(caller, operation).thenApply(results -> type.cast(results.getFirst()));
     }
 
-    /// Takes messages, and waits for some if there are none.
+    /// Takes messages for a consumer, and waits for messages if there are none.
     ///
-    /// @param take its `isWaiting` and, without one, `lease` are replaced
-    /// @param waitMillis 0 not to wait
-    /// @param abandoned completes when the client does not wait any more; its messages are given back then
-    /// @return null if there were none in time
+    /// @param take the request. This method assigns its id. To wait, it also sets `isWaiting`, and
+    ///     a lease if the request has none
+    /// @param waitMillis the longest time to wait; 0 to return at once
+    /// @param abandoned a future that the caller completes when the client stops waiting. Messages
+    ///     that have arrived for the request are then given back
+    /// @return the delivery, or null if no messages arrived in time
     public CompletableFuture<@Nullable Delivery> take(
             Caller caller, Take take, long waitMillis, CompletableFuture<?> abandoned) {
         var numbered = take.withId(clock.millis() << RANDOM_BITS | member.randomId() & (1L << RANDOM_BITS) - 1);
@@ -145,7 +152,8 @@ public final class MessagingAccess implements AutoCloseable {
                             if (!NO_SUCH_LEASE.equals(RequestErrors.of(failure).reason())) {
                                 return CompletableFuture.failedFuture(failure);
                             }
-                            // It expired, as after a long pause of this process.
+                            // The shared lease has expired, for example after a long pause of this process. Retry
+                            // with a new lease.
                             waitingRequests.lost(lease);
                             return waitingRequests
                                     .id()
@@ -159,7 +167,7 @@ public final class MessagingAccess implements AutoCloseable {
         return new WaitingTake(context, this, caller, waiting, waits).start(waitMillis, abandoned);
     }
 
-    /// Whether a request that failed with this error can succeed when it is repeated.
+    /// Returns whether a request that failed with this error may succeed if it is retried.
     public static boolean isTemporary(RequestException error) {
         return switch (error.kind()) {
             case UNAVAILABLE, RESOURCE_EXHAUSTED -> true;
@@ -167,39 +175,42 @@ public final class MessagingAccess implements AutoCloseable {
         };
     }
 
-    /// Returns the permission to receive the messages of a topic.
+    /// Returns the permission needed to receive the messages of a topic.
     public static ReadPermission toRead(String topic) {
         return ReadPermission.of(MessagingNames.permissionOfTopic(topic));
     }
 
-    /// Returns the permission to send to a topic.
+    /// Returns the permission needed to send to a topic.
     public static ReadPermission toSend(String topic) {
         return ReadPermission.toWrite(MessagingNames.permissionOfTopic(topic));
     }
 
-    /// Reads linearizably, for a caller that has logged in. The result must leave out what [#may] refuses.
+    /// Reads linearizably, and requires only that the caller is authenticated. The function itself
+    /// must use [#may] to omit what the caller may not see.
     public <T> CompletableFuture<T> read(Caller caller, Function<MessagingReader, T> read) {
         return read(caller, ReadPermission.ANY_USER, read);
     }
 
-    /// Reads linearizably.
+    /// Reads linearizably, if the caller has the permission.
     public <T> CompletableFuture<T> read(Caller caller, ReadPermission permission, Function<MessagingReader, T> read) {
         return state.read(caller, permission, read.compose(MessagingReader::new));
     }
 
-    /// Reads this member's own state, which may be old, for a caller that has logged in.
+    /// Reads this member's local state, which may be stale. Requires only that the caller is
+    /// authenticated.
     public <T> CompletableFuture<T> readOwnState(Caller caller, Function<MessagingReader, T> read) {
         return state.read(
                 caller, ReadPermission.ANY_USER, Consistency.SERIALIZABLE, read.compose(MessagingReader::new));
     }
 
-    /// Reads this member's own state on this thread, and checks no permission.
+    /// Reads this member's local state on the current thread, without checking any permission.
     public <T> T readNow(Function<MessagingReader, T> read) {
         return state.readNow(read.compose(MessagingReader::new));
     }
 
-    /// Lets a call wait: passes on what is read now, and after each change of a range, until the call ends.
-    /// It fails when the caller may not read the topic any more.
+    /// Watches a key range for a waiting call. Passes the result of `read` to `each` now and after
+    /// every change of the range, until the call ends. The call fails if the caller loses the
+    /// permission to read the topic.
     public <T> void observe(
             WaitingCall<?> call,
             Caller caller,

@@ -14,25 +14,30 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// Asks producers about prepared messages whose sender has not decided.
+/// The controller that asks producers whether to commit or roll back prepared messages that are
+/// still undecided.
 ///
-/// Only the sender knows of a local transaction that is still open: another producer would find no
-/// result, and roll back. So the member that the sender is connected to asks it as soon as a check
-/// is due. Another producer of the topic is asked only if no member has done that for some time.
+/// Only the original sender knows about a local transaction that is still open. Another producer
+/// would find no result, and roll back. So the member that the sender is connected to asks it as
+/// soon as a check is due. Another producer of the topic is asked only if the check has been
+/// overdue for 10 s.
 public final class SenderChecks implements Controller {
     private static final long PERIOD_MILLIS = 1_000;
     private static final int CHECKS_MAX = 100;
 
-    /// For the sender to connect again, and for its member to ask it.
+    /// How long a due check is reserved for the original sender, so that it can reconnect and its
+    /// member can ask it.
     private static final long SENDER_MILLIS = 10_000;
 
-    /// A longer time between two reads means that this member had no leader, producers or due checks.
+    /// A longer gap between two reads counts as an interruption: this member had no leader, no
+    /// producers or no due checks.
     private static final long INTERRUPTION_MILLIS = 5_000;
 
     private final ControllerContext context;
     private final ConnectedProducers connected;
 
-    /// Where the next pass continues: messages of topics without a producer must not hide the others.
+    /// The position at which the next pass continues, so that messages of topics without a producer
+    /// do not starve the others.
     private String nextToken = "";
 
     private long lastReadMillis;
@@ -72,7 +77,7 @@ public final class SenderChecks implements Controller {
         nextToken = due.nextToken();
         for (PreparedMessage prepared : due.messages()) {
             if (choose(producers, prepared) instanceof Producer asked) {
-                // This is refused if another member asks.
+                // This write is refused if another member has already claimed the check.
                 var take = new MessagingOperation.TakeCheck(prepared.id(), prepared.checks());
                 Background.logFailure(context.write(MessagingModule.MACHINE, MessagingRequest.of(take))
                         .thenRun(() -> asked.ask(prepared)));
@@ -80,7 +85,7 @@ public final class SenderChecks implements Controller {
         }
     }
 
-    /// Returns the client that this member may ask now; null if there is none.
+    /// Returns the producer that this member may ask about a message now, or null if there is none.
     private @Nullable Producer choose(List<Producer> producers, PreparedMessage prepared) {
         String topic = prepared.topic();
         var senders = producers.stream()
@@ -92,11 +97,12 @@ public final class SenderChecks implements Controller {
         if (prepared.sender().startsWith(ConnectedProducers.GROUP)) {
             return null;
         }
-        // An outage does not count: after it, many checks are overdue although their senders are alive.
+        // Time during an outage does not count. After an outage, many checks are overdue although their senders are
+        // alive.
         if (lastReadMillis - Math.max(prepared.checkMillis(), readingSinceMillis) < SENDER_MILLIS) {
             return null;
         }
-        // Each check goes to another producer, as some of them may have no program for checks.
+        // Ask a different producer each time, because some producers may have no handler for checks.
         var others = producers.stream()
                 .filter(each -> each.sendsTo(topic) && each.maySend(topic))
                 .toList();

@@ -19,8 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// A request for messages that waits until there are some. The cluster gives them to it with the
-/// request that brings them, so this only watches the key of the delivery.
+/// A request for messages that waits until messages arrive. The state machine assigns messages to
+/// the request in the same log entry that stores them, so this class only has to watch for that
+/// assignment.
 final class WaitingTake {
     private final MessagingAccess access;
     private final Caller caller;
@@ -28,8 +29,8 @@ final class WaitingTake {
     private final WaitingCall<Optional<Delivery>> call;
     private final CompletableFuture<@Nullable Delivery> result = new CompletableFuture<>();
 
-    /// Whether the wait has ended with what came, or to give that back: never both, or two consumers would
-    /// get the same messages.
+    /// Whether it is decided how the wait ends: either the delivery goes to the client, or it is
+    /// given back. It must never be both, or two consumers would get the same messages.
     private final AtomicBoolean isDecided = new AtomicBoolean();
 
     WaitingTake(
@@ -60,14 +61,17 @@ final class WaitingTake {
         public void onCompleted() {}
     }
 
-    /// @param waitMillis 0 not to wait
+    /// Sends the request, and returns its delivery, or null if no messages arrive in time.
+    ///
+    /// @param waitMillis the longest time to wait; 0 to return at once
     CompletableFuture<@Nullable Delivery> start(long waitMillis, CompletableFuture<?> abandoned) {
         Background.logFailure(access.send(caller, Taken.class, take).whenComplete((taken, failure) -> {
             if (failure != null) {
                 var error = RequestErrors.of(failure);
                 call.onError(error);
                 if (error.kind() == ErrorKind.UNAVAILABLE && !error.isNotExecuted()) {
-                    // It may have been executed, or will be.
+                    // The outcome is unknown: the request may have been executed, or may still be. Cancel it now
+                    // and again later.
                     Background.logFailure(access.send(caller, stopWaiting()));
                     access.consumers().giveBackLater(caller, stopWaiting());
                 }
@@ -94,8 +98,8 @@ final class WaitingTake {
                 this::receive);
         call.setTimeout(waitMillis, this::stop);
         Background.logFailure(abandoned.whenComplete((_, _) -> stop()));
-        // The member stops, or the call failed: the messages that may have come are for others.
-        // The caller may have lost the permission to give them back.
+        // If the call fails or the member stops, give back any messages that have arrived. Do so as the member,
+        // because the caller may have lost its permission.
         Background.logFailure(result.whenComplete((_, failure) -> {
             if (failure != null) {
                 Background.logFailure(access.consumers().giveBack(ControllerContext.MEMBER, stopWaiting()));
@@ -103,7 +107,8 @@ final class WaitingTake {
         }));
     }
 
-    /// What became of the request.
+    /// The current state of the request: its delivery, if there is one, and whether it is still
+    /// waiting.
     private record Outcome(Optional<Delivery> delivery, boolean isWaiting) {}
 
     private Outcome outcome(MessagingReader reader) {
@@ -114,12 +119,12 @@ final class WaitingTake {
 
     private void receive(Outcome outcome) {
         if ((outcome.delivery().isPresent() || !outcome.isWaiting()) && isDecided.compareAndSet(false, true)) {
-            // Without a delivery, the lease has ended: the client asks again.
+            // An empty outcome means that the lease has ended. The client then asks again.
             call.onNext(outcome.delivery());
         }
     }
 
-    /// Ends the wait. What came in the last moment is given back.
+    /// Ends the wait. Messages that arrived at the last moment are given back.
     private void stop() {
         if (!call.isOver() && isDecided.compareAndSet(false, true)) {
             Background.logFailure(access.send(caller, stopWaiting()).whenComplete((_, failure) -> {

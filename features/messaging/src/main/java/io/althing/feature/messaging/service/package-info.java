@@ -1,5 +1,5 @@
-/// What protocols share that send or receive messages: access on behalf of callers, requests that
-/// wait, and questions to senders.
+/// The code that all messaging protocols share: reads and writes on behalf of callers, requests
+/// that wait for messages, and the checks of undecided transactional messages.
 @NullMarked
 package io.althing.feature.messaging.service;
 

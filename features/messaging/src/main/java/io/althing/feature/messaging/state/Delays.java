@@ -3,10 +3,11 @@ package io.althing.feature.messaging.state;
 import io.althing.store.module.Workspace;
 import java.time.Duration;
 
-/// Ends of the delays that clients ask for. They can ask for any: without a limit the end can be
-/// negative, and then it is always due and never reached.
+/// Computes the end times of delays that clients request, and caps the delays. Without a cap, an
+/// end time could overflow to a negative number, and its timer would always look due but never run.
 final class Delays {
-    /// For messages that a consumer neither acknowledges nor gives back, and for checks of a sender.
+    /// The longest time to wait for a consumer's acknowledgement, or before a sender is asked about
+    /// a prepared message.
     static final long ANSWER_MAX = Duration.ofDays(1).toMillis();
 
     static final long RETRY_MAX = MessagingOperation.Publish.DELAY_MILLIS_MAX;
@@ -15,7 +16,7 @@ final class Delays {
 
     private Delays() {}
 
-    /// Returns the end of a delay that begins now.
+    /// Returns the end time of a delay that starts now, with the delay capped at `delayMillisMax`.
     static long end(Workspace keys, long delayMillis, long delayMillisMax) {
         return keys.timeAfter(Math.clamp(delayMillis, 0, delayMillisMax));
     }

@@ -21,7 +21,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Ends deliveries of one group: messages are acknowledged, delivered again, or become dead letters.
+/// Settles the deliveries of one group in one topic. Each message is acknowledged, scheduled for
+/// redelivery, or turned into a dead letter.
 final class DeliveryWriter {
     private final Workspace keys;
     private final Dispatcher dispatcher;
@@ -35,7 +36,8 @@ final class DeliveryWriter {
         this.reader = new MessagingReader(keys);
     }
 
-    /// Returns for each handle whether its message was still delivered.
+    /// Acknowledges messages. Returns for each handle whether its message was still part of that
+    /// delivery.
     List<Boolean> acknowledge(List<Handle> handles) {
         return remove(handles, this::acknowledge);
     }
@@ -47,7 +49,9 @@ final class DeliveryWriter {
         dispatcher.finish(entry);
     }
 
-    /// @param delayMillis negative for the delay of the group
+    /// Records a failed attempt for each message, so that it is retried or becomes a dead letter.
+    ///
+    /// @param delayMillis the delay until the retry; negative to use the group's delay
     List<Boolean> reject(List<Handle> handles, long delayMillis) {
         return remove(handles, entry -> {
             long delay = delayMillis < 0 ? dispatcher.group.delayMillis(entry.attempt()) : delayMillis;
@@ -82,9 +86,10 @@ final class DeliveryWriter {
         return known;
     }
 
-    /// A delivery of which messages are removed.
+    /// A working copy of a delivery, from which settled messages are removed.
     ///
-    /// @param stored as it was; null if there is none
+    /// @param stored the row as it was read; null if the delivery does not exist
+    /// @param rest the messages that are not settled yet
     private record OpenDelivery(@Nullable Row<ConsumerKey, StoredDelivery> stored, SequencedMap<Position, Entry> rest) {
         @Nullable
         Entry remove(Handle handle) {
@@ -130,16 +135,16 @@ final class DeliveryWriter {
 
     private void giveUp(Entry entry) {
         var message = reader.message(dispatcher.topic.name(), dispatcher.group.name(), entry.position());
-        // One that was replayed already is a dead letter.
+        // A replayed message is still in its dead-letter topic, so it is not added again.
         if (message != null && entry.position().queue() != Position.DEAD_LETTERS) {
             queues.addDeadLetter(dispatcher.group.name(), message.message().asDeadLetter(dispatcher.topic.name()));
         }
         dispatcher.finish(entry);
     }
 
-    /// Keeps a message for another time.
+    /// Moves a message into a new delivery with a new expiry time, and returns its new handle.
     ///
-    /// @param id of the new delivery
+    /// @param id the id of the new delivery
     Handle extend(Handle handle, long expiresAfterMillis, long id) {
         var delivery = open(handle.delivery());
         var stored = delivery.stored();
@@ -155,9 +160,10 @@ final class DeliveryWriter {
         return new Handle(id, handle.position(), expiresMillis);
     }
 
-    /// Ends a delivery whose time is up, or whose consumer has lost its lease.
+    /// Ends a delivery that has expired, or whose consumer has lost its lease. This counts as a
+    /// failed attempt for its messages.
     ///
-    /// @return how many messages it has looked at
+    /// @return the number of messages examined, as a measure of the work done
     int expire(ConsumerKey key) {
         var delivery = DELIVERIES.get(keys, key);
         if (delivery == null) {
@@ -168,7 +174,8 @@ final class DeliveryWriter {
         return delivery.entries().size() + dispatcher.serve();
     }
 
-    /// Ends a wait. What came meanwhile was not delivered, so it is no attempt.
+    /// Cancels a waiting request. Messages that were assigned to it meanwhile never reached the
+    /// consumer, so they are given back without counting an attempt.
     void stopWaiting(long id) {
         var key = dispatcher.consumer(id);
         WAITERS.delete(keys, key);

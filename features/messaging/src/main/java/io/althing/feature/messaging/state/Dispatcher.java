@@ -31,20 +31,22 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the messages of one topic to the consumers of one group.
+/// Assigns the messages of one topic to the consumers of one group.
 final class Dispatcher {
-    /// Consumers that acknowledge nothing get no more after so many deliveries.
+    /// The maximum number of unacknowledged deliveries. A group whose consumers acknowledge nothing
+    /// gets no more messages after this.
     @Limit(of = "unacknowledged deliveries of a consumer group in one topic", beyond = "the group gets no messages")
     static final int DELIVERIES_MAX = 10_000;
 
-    /// So many messages can be blocked by others with their order key before all have to wait.
+    /// The maximum number of messages that wait behind an earlier message with the same order key.
+    /// At this limit, the next such message stalls its whole queue.
     @Limit(
             of = "messages of a consumer group that wait behind their order key",
             beyond = "later messages of the queue wait, too")
     static final int BLOCKED_MAX = 10_000;
 
-    /// How many messages one request looks at, and how large those are that it delivers: all members
-    /// stand still meanwhile.
+    /// The limits for how many messages one request examines, and how many bytes it delivers.
+    /// Members apply nothing else in the meantime.
     private static final int SCANNED_MAX = 1_000;
 
     private static final int BYTES_MAX = 4 << 20;
@@ -78,9 +80,9 @@ final class Dispatcher {
         return new ConsumerKey(topic.name(), group.name(), id);
     }
 
-    /// Gives messages to the consumers that wait, first come, first served.
+    /// Assigns messages to the waiting consumers, in order of arrival.
     ///
-    /// @return how many messages it has looked at
+    /// @return the number of messages examined, as a measure of the work done
     int serve() {
         var waiters = WAITERS.where(topic.name(), group.name());
         for (var first = waiters.first(keys); first != null; first = waiters.first(keys)) {
@@ -97,12 +99,14 @@ final class Dispatcher {
         return scanned >= SCANNED_MAX || bytesLeft <= 0 || isBudgetSpent();
     }
 
-    /// Each request looks at one message at least, so no message can block its group.
+    /// Returns whether the request has used up its work budget. It always examines at least one
+    /// message, so that no message can block its group forever.
     private boolean isBudgetSpent() {
         return scanned > 0 && keys.budget().isSpent();
     }
 
-    /// Makes sure that consumers that wait get what they cannot have yet.
+    /// Sets a timer that serves the waiting consumers again: at once if this request has reached
+    /// its work limit, and otherwise when the next retry is due.
     void continueLater() {
         var task = new DueTask.ServeGroup(topic.name(), group.name());
         if (hasDoneEnough()) {
@@ -116,9 +120,10 @@ final class Dispatcher {
         }
     }
 
-    /// Returns the messages that a consumer gets now; null if there are none.
+    /// Creates a delivery from the due retries and the new messages. Returns null if no message can
+    /// be delivered now.
     ///
-    /// @param id of the delivery
+    /// @param id the id of the new delivery
     @Nullable
     Delivery take(long id, Demand demand) {
         if (DELIVERIES.where(topic.name(), group.name()).count(keys) >= DELIVERIES_MAX) {
@@ -145,7 +150,8 @@ final class Dispatcher {
 
     void save(long id, StoredDelivery delivery, long lease) {
         if (lease != 0 && WAITERS.contains(keys, consumer(id))) {
-            // The request may be that of a sender, which a consumer's full lease must not make fail.
+            // The current request may be a producer's. It must not fail because the consumer's lease is at its
+            // limit.
             keys.budget().withoutLimit(() -> DELIVERIES.put(keys, consumer(id), delivery, lease));
         } else {
             DELIVERIES.put(keys, consumer(id), delivery, lease);
@@ -153,9 +159,9 @@ final class Dispatcher {
         new DueTask.EndDelivery(consumer(id)).runAt(delivery.expiresMillis(), keys);
     }
 
-    /// Lets the group continue at an offset of a queue.
+    /// Moves the group to an offset in a queue.
     ///
-    /// @return the nearest offset that the queue has
+    /// @return the offset that was set, which is clamped between 0 and the end of the queue
     long seek(int queue, long offset) {
         long nearest = Math.clamp(offset, 0, reader.end(topic.name(), queue).nextOffset());
         next.set(queue, nearest);
@@ -180,7 +186,8 @@ final class Dispatcher {
         }
     }
 
-    /// Returns whether to continue with the next message.
+    /// Adds a due retry to the delivery if it fits. Returns whether to continue with the next
+    /// message.
     private boolean takeRetry(RetryKey key, Retry retry, TakenMessages taken) {
         var entry = new Entry(key.position(), retry.attempts() + 1, retry.orderKey());
         var message = reader.message(topic.name(), group.name(), entry.position());
@@ -190,7 +197,7 @@ final class Dispatcher {
         scanned++;
         RETRIES.delete(keys, key);
         if (message == null) {
-            // Its retention is over. Another one can follow it at once.
+            // The retention has deleted the message, so release the next message with its order key.
             finish(entry);
         } else {
             taken.add(entry, message);
@@ -204,7 +211,7 @@ final class Dispatcher {
                 || reader.visit(
                         topic.name(), queue, next.get(queue), message -> takeNew(message, taken) && mayScan(taken));
         if (hasReadAll && next.get(queue) < end) {
-            // The last messages were deleted.
+            // The remaining messages were deleted, so skip to the end of the queue.
             next.set(queue, end);
             scanned++;
         }
@@ -214,7 +221,8 @@ final class Dispatcher {
         return taken.countLeft() > 0 && scanned < SCANNED_MAX && !isBudgetSpent();
     }
 
-    /// Returns whether to continue with the next message.
+    /// Delivers, blocks or skips one new message. Returns whether to continue with the next
+    /// message.
     private boolean takeNew(StoredMessage message, TakenMessages taken) {
         boolean isWanted = filter.test(message.message());
         if (isWanted && !taken.fits(message)) {
@@ -243,7 +251,8 @@ final class Dispatcher {
         return ORDER_KEYS.contains(keys, new OrderKey(generation, orderKey));
     }
 
-    /// The group is done with a message: the next one with its order key can follow.
+    /// Records that the group is done with a message, and releases the next message with the same
+    /// order key.
     void finish(Entry entry) {
         if (entry.orderKey().isEmpty()) {
             return;
@@ -258,10 +267,10 @@ final class Dispatcher {
         }
     }
 
-    /// Delivers a message again. [#serve] has to follow.
+    /// Schedules a message for redelivery. The caller must call [#serve] afterwards.
     ///
-    /// @param entry with the number of attempts that count
-    /// @param dueMillis 0 for at once
+    /// @param entry the message, with the number of attempts that it has used so far
+    /// @param dueMillis when the message may be delivered again; 0 for immediately
     void retry(Entry entry, long dueMillis) {
         RETRIES.put(
                 keys,

@@ -26,14 +26,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What [MessagingOperation.RunDue] does: a bounded amount of what is due.
+/// Executes [MessagingOperation.RunDue]: runs a bounded number of the timers that are due, and
+/// publishes delayed messages that are due.
 final class DueMessages {
     private static final int TASKS_MAX = 100;
 
-    /// After so many messages or deleted keys no other task begins.
+    /// No further task starts once a request has examined this many messages or rows.
     private static final int LOOKED_MAX = 1_000;
 
-    /// How many rows one task deletes.
+    /// The maximum number of rows that one task deletes.
     private static final int DELETED_MAX = 500;
 
     private static final int MESSAGES_MAX = 500;
@@ -64,9 +65,9 @@ final class DueMessages {
         sendScheduled();
     }
 
-    /// Does nothing for a topic or a group that was deleted meanwhile.
+    /// Runs one task. Does nothing if the task's topic or group was deleted meanwhile.
     ///
-    /// @return how many messages or rows it has looked at
+    /// @return the number of messages or rows examined, as a measure of the work done
     private int run(DueTask task) {
         return switch (task) {
             case DueTask.EndDelivery(var key) ->
@@ -100,14 +101,16 @@ final class DueMessages {
         };
     }
 
-    /// The retries and dead letters of a group count for the user who has created or saved it.
+    /// Returns the account that is charged for a group's retries and dead letters: that of the user
+    /// who created or saved the group.
     private long accountOfGroup(String group) {
         return keys.accountOf(GROUPS.bytesOf(group));
     }
 
-    /// Deletes some of the rows whose keys begin with a part, and runs the task again if more can be left.
+    /// Deletes a bounded number of the rows whose keys start with `part`, and schedules the task
+    /// again if rows may be left.
     ///
-    /// @return how many rows it has deleted
+    /// @return the number of rows deleted
     private int purge(DueTask task, Object part, List<Table<?, ?>> tables) {
         int deleted = 0;
         for (Table<?, ?> table : tables) {
@@ -120,7 +123,7 @@ final class DueMessages {
         return deleted;
     }
 
-    /// Sends messages whose time has come, in its order.
+    /// Moves the delayed messages that are due into their topics, in the order of their due times.
     private void sendScheduled() {
         Topic topic = null;
         long knownRevision = Long.MAX_VALUE;
@@ -143,7 +146,7 @@ final class DueMessages {
                 queue = next.queue();
             }
             SCHEDULED.delete(keys, row.key());
-            // Without this, most of the time for a million messages would go to reading their topic.
+            // Reuse the topic of the previous message. Reading it for each message would take most of the time.
             if (topic == null || !topic.name().equals(next.topic()) || row.createRevision() < knownRevision) {
                 Topic found = reader.topic(next.topic(), row.createRevision());
                 if (found == null) {
@@ -161,7 +164,8 @@ final class DueMessages {
         send(topic, queue, messages, account);
     }
 
-    /// The messages go on counting as stored bytes of their sender. Empties the list.
+    /// Appends messages to a topic, and clears the list. The messages still count towards the
+    /// stored bytes of their sender's account.
     private void send(@Nullable Topic topic, @Nullable Integer queue, List<Message> messages, long account) {
         if (topic != null && !messages.isEmpty()) {
             keys.onAccount(account, () -> writer.send(topic, queue, messages));

@@ -10,14 +10,16 @@ import io.althing.feature.messaging.state.entry.StoredSubscription;
 import io.althing.feature.messaging.state.filter.MessageFilter;
 import io.althing.store.module.Workspace;
 
-/// Decides which filter a group has for a topic. The group skips for good what its filter leaves
-/// out, so a consumer must not replace the filter of others by one that selects less.
+/// Decides which filter a group uses for a topic. A group permanently skips the messages that its
+/// filter rejects, so a consumer must not replace the filter of other active consumers with a
+/// narrower filter.
 final class GroupFilters {
-    /// How long a filter stays after its consumers were seen: they pause between requests, and
-    /// connect again after failures.
+    /// How long a filter counts as in use after its consumers were last seen. Consumers pause
+    /// between requests, and reconnect after failures.
     private static final long KEPT_MILLIS = 30_000;
 
-    /// Saves a write for most requests.
+    /// The precision of the time of last use. Updating that time only this often saves a write for
+    /// most requests.
     private static final long PRECISION_MILLIS = 2_000;
 
     private final Workspace keys;
@@ -26,8 +28,9 @@ final class GroupFilters {
         this.keys = keys;
     }
 
-    /// Returns the subscription with the filter of a request. A wider filter takes effect at once.
-    /// Refuses a filter that is invalid, or leaves out what other consumers want.
+    /// Applies the filter of a request to the subscription, and returns the updated subscription. A
+    /// wider filter takes effect at once. Refuses a filter that is not valid, or that rejects
+    /// messages which other active consumers want.
     StoredSubscription select(Take take, StoredSubscription subscription) {
         MessageFilter wanted;
         try {
@@ -47,7 +50,8 @@ final class GroupFilters {
                                 + " or stop them and wait for 30 s after their last delivery has ended");
             }
             if (!wanted.covers(current) || !current.covers(wanted)) {
-                // These consumers would get messages that they have not asked for. They ask again, and are refused.
+                // Cancel the waiting requests, which would otherwise get messages that they did not ask for. Their
+                // consumers ask again and are refused.
                 WAITERS.where(take.topic(), take.group()).delete(keys, Integer.MAX_VALUE);
                 selected = subscription.withFilter(take.filter(), 0);
             }
@@ -65,7 +69,8 @@ final class GroupFilters {
         return subscription.usedMillis() != 0 && keys.timeMillis() - subscription.usedMillis() < millis;
     }
 
-    /// Notes that a consumer was there until now, and returns the subscription as it is stored then.
+    /// Records that a consumer is using the subscription now, and returns the subscription as it is
+    /// then stored.
     StoredSubscription markUsed(String topic, String group, StoredSubscription subscription) {
         if (isUsedWithin(PRECISION_MILLIS, subscription)) {
             return subscription;

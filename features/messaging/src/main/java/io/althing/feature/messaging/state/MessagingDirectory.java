@@ -7,7 +7,8 @@ import io.althing.platform.state.Row;
 import io.althing.store.module.KeyspaceView;
 import java.util.stream.Stream;
 
-/// Lists the names that begin with a prefix, in order, and only as far as a stream is consumed.
+/// Lists the names of topics and groups that start with a prefix, in sorted order. The streams are
+/// lazy, and read only the rows that are consumed.
 public final class MessagingDirectory {
     private MessagingDirectory() {}
 

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What must hold between the rows of the state machine. For tests.
+/// Checks the invariants between the rows of the messaging state machine. Used by tests.
 final class MessagingInvariants {
     private static final int ALL = Integer.MAX_VALUE;
 
@@ -36,7 +36,7 @@ final class MessagingInvariants {
 
     void check() {
         TIMERS.all().keys(keys, ALL).forEach(timer -> tasks.add(timer.task()));
-        // What a deleted topic had is deleted in steps.
+        // Skip deleted topics, because their rows are purged in several steps.
         TOPICS.all().values(keys, ALL).stream()
                 .filter(each -> !each.isDeleted())
                 .forEach(each -> check(each.topic()));
@@ -80,7 +80,7 @@ final class MessagingInvariants {
                 || DELIVERIES.where(topic, group).count(keys) >= Dispatcher.DELIVERIES_MAX
                 || BLOCKED.where(generation).count(keys) >= Dispatcher.BLOCKED_MAX;
         if (!isServed) {
-            // A request delivers the messages that are due at its time. So there are none.
+            // Requests deliver all messages that are due, so no message may be pending while consumers wait.
             require(RETRIES.where(generation).isEmpty(keys), "consumers of " + group + " are served");
             for (int queue = 0; queue < next.size(); queue++) {
                 require(
@@ -90,7 +90,8 @@ final class MessagingInvariants {
         }
     }
 
-    /// Of the messages with the same order key, one is not blocked.
+    /// Checks that exactly one message is active, meaning delivered or awaiting a retry, for each
+    /// order key in use.
     private void checkOrder(Generation generation) {
         var active = new TreeMap<String, Integer>();
         for (var delivery :

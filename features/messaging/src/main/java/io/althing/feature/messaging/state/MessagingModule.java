@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The state machine of topics, messages and consumer groups.
 ///
-/// A consumer that waits is part of the state. So the request that brings a message also gives it to a
-/// consumer, and no second one has to go through the log before it is delivered.
+/// A waiting consumer is part of the state. The request that stores a message therefore also
+/// assigns it to a consumer, and delivery needs no second log entry.
 public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
     public static final int NUMBER = 8;
     public static final MessagingModule MACHINE = new MessagingModule();
@@ -49,8 +49,8 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
         return new MessagingResponse(keys.revision(), results);
     }
 
-    /// The messages of a consumer that is gone are delivered again: the leader does it at once. Its
-    /// group keeps its filter for a while, as it may connect to another member.
+    /// Schedules the immediate redelivery of the messages of a consumer whose lease has ended. The
+    /// group keeps its filter for a while, because the consumer may reconnect to another member.
     @Override
     public void leaseEnded(long lease, boolean isExpiry, Workspace keys) {
         for (ConsumerKey key : consumersOf(lease, keys)) {
@@ -60,7 +60,7 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
             }
         }
         for (ConsumerKey key : DELIVERIES.attachedTo(keys, lease)) {
-            // Without the lease the row stays until the task has ended the delivery.
+            // Detach the row from the lease, so that it survives until the task has ended the delivery.
             DELIVERIES.put(keys, key, Objects.requireNonNull(DELIVERIES.get(keys, key)));
             new DueTask.EndDelivery(key).runAt(0, keys);
         }
@@ -90,7 +90,8 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
                 .toList();
     }
 
-    /// What does not exist needs no permission: the request is refused.
+    /// Returns the permissions that an operation needs. Ending a transaction or cancelling a
+    /// delayed message that does not exist needs none, because the operation is refused anyway.
     private static List<RangePermission> permissionsOf(MessagingOperation operation, KeyspaceView keys) {
         return switch (operation) {
             case OfSubscription subscription ->
@@ -142,7 +143,8 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
         return RangePermission.writing(List.of(key));
     }
 
-    /// What is stored can be consumed, and its retention shortened, while there is no space for more.
+    /// Classifies requests that add messages as bulk writes. All other requests are ordinary, so
+    /// that consumers can go on, and a retention can be shortened, while bulk writes are held back.
     @Override
     protected WorkClass workClassOf(MessagingRequest request) {
         for (MessagingOperation each : request.operations()) {
@@ -156,7 +158,8 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
         return WorkClass.ORDINARY;
     }
 
-    /// The largest body, with its properties and names.
+    /// Returns the request size that must always be accepted: the largest body, with its properties
+    /// and names.
     @Override
     public int guaranteedRequestBytes() {
         return Message.LARGE_BODY_BYTES_MAX + (256 << 10);
@@ -172,7 +175,8 @@ public final class MessagingModule extends TypedStateMachine<MessagingRequest> {
                         || each instanceof MessagingOperation.SaveGroup);
     }
 
-    /// Describes the first operation that is one of an operator.
+    /// Returns the audit record for the first administrative operation of a request, or null if it
+    /// has none.
     @Override
     protected @Nullable AuditAction auditOf(MessagingRequest request) {
         for (MessagingOperation operation : request.operations()) {

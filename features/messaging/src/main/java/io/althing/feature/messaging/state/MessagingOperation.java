@@ -10,7 +10,7 @@ import io.althing.store.data.Limit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One change of topics, messages or groups.
+/// One operation of a [MessagingRequest], which changes topics, messages or groups.
 public sealed interface MessagingOperation extends Validated
         permits MessagingOperation.OfSubscription,
                 MessagingOperation.SaveTopic,
@@ -27,14 +27,15 @@ public sealed interface MessagingOperation extends Validated
     @Override
     default void validate() {}
 
-    /// Operations on what one group has of one topic.
+    /// An operation on a subscription, which is the progress of one group in one topic.
     sealed interface OfSubscription extends MessagingOperation {
         String topic();
 
         String group();
     }
 
-    /// Operations that end the delivery of messages. Result: [MessagingResponse.Acknowledged].
+    /// An operation that ends the delivery of the messages that its handles name. Result:
+    /// [MessagingResponse.Acknowledged].
     sealed interface Settling extends OfSubscription {
         List<Handle> handles();
 
@@ -47,32 +48,35 @@ public sealed interface MessagingOperation extends Validated
         }
     }
 
-    /// Creates a topic, or changes one. Its number of queues stays.
+    /// Creates or updates a topic. The number of queues of an existing topic cannot be changed.
     ///
-    /// @param isNew whether it is refused if the topic exists with other settings
+    /// @param isNew if true, the operation is refused when the topic exists with other settings
     record SaveTopic(Topic topic, boolean isNew) implements MessagingOperation {}
 
-    /// Deletes a topic with its messages, and what groups have of it.
+    /// Deletes a topic, with its messages and the progress of all groups in it.
     record DeleteTopic(String topic) implements MessagingOperation {}
 
-    /// Creates a group, or changes one. Groups also begin to exist, with defaults, when a consumer
-    /// names them.
+    /// Creates or updates a consumer group. A group is also created, with default settings, when a
+    /// consumer first names it.
     record SaveGroup(ConsumerGroup group, boolean isNew) implements MessagingOperation {}
 
-    /// Deletes a group. Its dead letters stay.
+    /// Deletes a consumer group. Its dead letters are kept.
     record DeleteGroup(String group) implements MessagingOperation {}
 
     /// Sends messages to a topic. Result: [MessagingResponse.Published].
     ///
-    /// @param messages at least one
-    /// @param producer with `sequence`, names the request: a repeated one has no effect. Empty for none
-    /// @param sequence a number that the producer uses once; greater for later requests, and not more than
-    ///     1,000 behind the greatest one
-    /// @param deliverAtMillis since 1970; 0 or in the past for at once, and at most a year ahead
-    /// @param account that of the user for whom a member sends the messages, and whose stored bytes they
-    ///     are; 0 for the caller
-    /// @param queue for messages that are sent at once; null to let the cluster choose. In a topic that needs
-    ///     order keys, messages without one get that of the queue
+    /// @param messages the messages; at least one
+    /// @param producer the producer's name, which together with `sequence` identifies the request,
+    ///     so that a repeated request has no effect. Empty to turn this deduplication off
+    /// @param sequence a number that the producer uses only once. It must grow with later requests,
+    ///     and be at most 1,000 behind the greatest number used
+    /// @param deliverAtMillis the delivery time in milliseconds since 1970, at most a year ahead. 0
+    ///     or a past time means immediately
+    /// @param account the account that is charged for the stored bytes if a member sends the
+    ///     messages on behalf of a user; 0 to charge the caller
+    /// @param queue the queue that receives the messages, or null to let the cluster choose. If a
+    ///     queue is chosen in an ordered topic, messages that are sent immediately without an order
+    ///     key get one that is derived from the queue
     record Publish(
             String topic,
             List<Message> messages,
@@ -82,14 +86,15 @@ public sealed interface MessagingOperation extends Validated
             long account,
             @Nullable Integer queue)
             implements MessagingOperation {
-        /// A year.
+        /// The longest delay of a message, which is one year.
         @Limit(of = "delay of a message", unit = Limit.Unit.MILLISECONDS)
         public static final long DELAY_MILLIS_MAX = 31_536_000_000L;
 
         @Limit(of = "messages in one request")
         public static final int MESSAGES_MAX = 1_000;
 
-        /// Fits the names of a transaction and a branch.
+        /// The maximum length of a producer's name. It is long enough for the id of a transaction
+        /// and the name of a branch.
         @Limit(of = "name of a producer", unit = Limit.Unit.CHARACTERS)
         public static final int PRODUCER_LENGTH_MAX = 300;
 
@@ -97,7 +102,7 @@ public sealed interface MessagingOperation extends Validated
             messages = List.copyOf(messages);
         }
 
-        /// Lets the cluster choose the queues.
+        /// Creates an operation for which the cluster chooses the queues.
         public Publish(
                 String topic,
                 List<Message> messages,
@@ -108,7 +113,8 @@ public sealed interface MessagingOperation extends Validated
             this(topic, messages, producer, sequence, deliverAtMillis, account, null);
         }
 
-        /// Sends messages of the caller itself.
+        /// Creates an operation whose messages are charged to the caller, and for which the cluster
+        /// chooses the queues.
         public Publish(String topic, List<Message> messages, String producer, long sequence, long deliverAtMillis) {
             this(topic, messages, producer, sequence, deliverAtMillis, 0);
         }
@@ -130,12 +136,16 @@ public sealed interface MessagingOperation extends Validated
         }
     }
 
-    /// Stores a message that is delivered once [EndPrepared] commits it. A repeated one has no effect.
+    /// Stores a transactional message, which is delivered only after [EndPrepared] commits it.
+    /// Repeating the operation has no effect.
     ///
-    /// @param id of the transaction, unique; 1 to 128 characters
-    /// @param checkAfterMillis after which time without decision the sender is asked; at most a day
-    /// @param sender the id of the client to ask; at most 512 characters, empty if it has none
-    /// @param queue the queue that receives the message after its commit; null lets the cluster choose
+    /// @param id the unique id of the transaction; 1 to 128 characters
+    /// @param checkAfterMillis how long to wait for a decision before the sender is asked; at most
+    ///     a day
+    /// @param sender the id of the client to ask; at most 512 characters, or empty if the client
+    ///     has no id
+    /// @param queue the queue that receives the message after its commit; null lets the cluster
+    ///     choose
     record Prepare(
             String id,
             String topic,
@@ -145,12 +155,13 @@ public sealed interface MessagingOperation extends Validated
             @Nullable Integer queue) implements MessagingOperation {
         static final int SENDER_LENGTH_MAX = 512;
 
-        /// Lets the cluster choose the queue.
+        /// Creates an operation for which the cluster chooses the queue.
         public Prepare(String id, String topic, Message message, long checkAfterMillis, String sender) {
             this(id, topic, message, checkAfterMillis, sender, null);
         }
 
-        /// Without the id of a sender.
+        /// Creates an operation without a sender id, so that any producer of the topic may be
+        /// asked.
         public Prepare(String id, String topic, Message message, long checkAfterMillis) {
             this(id, topic, message, checkAfterMillis, "");
         }
@@ -166,34 +177,41 @@ public sealed interface MessagingOperation extends Validated
         }
     }
 
-    /// Decides. Refused with [MessagingRefusal#DECIDED] if the opposite was decided.
+    /// Commits or rolls back a prepared message. Refused with [MessagingRefusal#DECIDED] if the
+    /// opposite was already decided.
     record EndPrepared(String id, boolean isCommit) implements MessagingOperation {}
 
-    /// A member takes the task to ask a sender. Refused with [MessagingRefusal#DECIDED] if
-    /// another one has, or there is nothing to ask any more.
+    /// Claims for one member the task of asking a sender about a prepared message. Refused with
+    /// [MessagingRefusal#DECIDED] if another member has claimed this check, or the message is
+    /// already decided.
     ///
-    /// @param checks [io.althing.feature.messaging.state.model.PreparedMessage#checks] as it was read
+    /// @param checks the value of [io.althing.feature.messaging.state.model.PreparedMessage#checks]
+    ///     that the member has read
     record TakeCheck(String id, int checks) implements MessagingOperation {}
 
-    /// Deletes a message that was to be delivered later.
+    /// Deletes a delayed message before it is delivered.
     ///
-    /// @param dueMillis and `scheduled`: from [MessagingResponse.Published]
+    /// @param dueMillis the delivery time of the message
+    /// @param scheduled the number of the message, from [MessagingResponse.Published]
     record CancelScheduled(long dueMillis, long scheduled) implements MessagingOperation {}
 
     /// Takes messages for a consumer. Result: [MessagingResponse.Taken].
     ///
-    /// @param filter see [io.althing.feature.messaging.state.filter.MessageFilter]. It counts for
-    ///     the whole group, and
-    ///     is refused while it leaves out messages that other consumers want
-    /// @param messagesMax 1 to 1,000
-    /// @param bytesMax of all messages; at most 4 MiB count, and a single message can have more
-    /// @param expiresAfterMillis messages without acknowledgement are delivered again then; at most a day
-    /// @param isWaiting whether it gets the next messages if there are none now: the delivery has the id
-    ///     that the response names. Needs a lease
-    /// @param lease it waits until this one ends; 0 for none
-    /// @param endsWithLease whether its messages are delivered again at once when the lease ends
-    /// @param id of the delivery. So a sender that does not know the outcome can end it with [StopWaiting].
-    ///     Consumers are served in this order; 0 to let the cluster choose one
+    /// @param filter a [io.althing.feature.messaging.state.filter.MessageFilter]. It applies to the
+    ///     whole group, and is refused if it rejects messages that other active consumers want
+    /// @param messagesMax the maximum number of messages; 1 to 1,000
+    /// @param bytesMax the maximum size of all messages together, capped at 4 MiB. A single message
+    ///     is delivered even if it is larger
+    /// @param expiresAfterMillis the time after which unacknowledged messages are redelivered; at
+    ///     most a day
+    /// @param isWaiting whether the request waits for the next messages if there are none now. The
+    ///     response then has the id of the future delivery. Waiting requires a lease
+    /// @param lease the lease whose end cancels the wait; 0 for none
+    /// @param endsWithLease whether the delivered messages are redelivered at once when the lease
+    ///     ends
+    /// @param id the id of the delivery, or 0 to let the cluster choose. A sender that chooses the
+    ///     id can cancel the request with [StopWaiting] even if its outcome is unknown. Waiting
+    ///     requests are served in the order of their ids
     record Take(
             String topic,
             String group,
@@ -208,7 +226,7 @@ public sealed interface MessagingOperation extends Validated
             implements OfSubscription {
         public static final int MESSAGES_MAX = 1_000;
 
-        /// Without an id.
+        /// Creates an operation for which the cluster chooses the id of the delivery.
         public Take(
                 String topic,
                 String group,
@@ -222,7 +240,7 @@ public sealed interface MessagingOperation extends Validated
             this(topic, group, filter, messagesMax, bytesMax, expiresAfterMillis, isWaiting, lease, endsWithLease, 0);
         }
 
-        /// Returns this request with an id.
+        /// Returns a copy of this request with the given delivery id.
         public Take withId(long value) {
             return new Take(
                     topic,
@@ -237,7 +255,7 @@ public sealed interface MessagingOperation extends Validated
                     value);
         }
 
-        /// Returns this request as one that waits while a lease lasts.
+        /// Returns a copy of this request that waits for messages until the given lease ends.
         public Take waiting(long value, boolean endsWithIt) {
             return new Take(
                     topic, group, filter, messagesMax, bytesMax, expiresAfterMillis, true, value, endsWithIt, id);
@@ -245,7 +263,7 @@ public sealed interface MessagingOperation extends Validated
 
         @Override
         public void validate() {
-            // It begins to exist with this request.
+            // Validate the name, because this request may create the group.
             ConsumerGroup.checkName(group);
             if (messagesMax < 1 || messagesMax > MESSAGES_MAX || bytesMax < 1 || expiresAfterMillis < 1) {
                 throw new IllegalArgumentException("a consumer takes 1 to " + MESSAGES_MAX
@@ -261,25 +279,26 @@ public sealed interface MessagingOperation extends Validated
         }
     }
 
-    /// Ends the wait of a request, and returns the messages that it was given meanwhile, as if they had
-    /// not been delivered.
+    /// Cancels a waiting request. Messages that were assigned to it meanwhile are given back, as if
+    /// they had never been delivered.
     ///
-    /// @param id from [MessagingResponse.Taken]
+    /// @param id the id of the delivery, from [MessagingResponse.Taken]
     record StopWaiting(String topic, String group, long id) implements OfSubscription {}
 
-    /// Acknowledges messages.
+    /// Acknowledges messages, so that the group does not get them again.
     record Acknowledge(String topic, String group, List<Handle> handles) implements Settling {
         public Acknowledge {
             handles = List.copyOf(handles);
         }
     }
 
-    /// Gives messages back, to be delivered again.
+    /// Reports that processing messages has failed. They are retried later, or become dead letters
+    /// after the last attempt.
     ///
-    /// @param delayMillis until then, at most a year; negative for the delay of the group after so many
-    ///     attempts
+    /// @param delayMillis the delay until the retry, at most a year; negative to use the group's
+    ///     delay for this attempt
     record Reject(String topic, String group, List<Handle> handles, long delayMillis) implements Settling {
-        /// As `delayMillis`: the delay of the group.
+        /// The value of `delayMillis` that selects the group's own retry delay.
         public static final long DELAY_OF_GROUP = -1;
 
         public Reject {
@@ -287,40 +306,41 @@ public sealed interface MessagingOperation extends Validated
         }
     }
 
-    /// Gives messages back that no handler has seen: they are delivered again at once, and that was no
-    /// attempt.
+    /// Gives back messages that no handler has seen. They are redelivered at once, and this
+    /// delivery does not count as an attempt.
     record GiveBack(String topic, String group, List<Handle> handles) implements Settling {
         public GiveBack {
             handles = List.copyOf(handles);
         }
     }
 
-    /// Keeps a message for longer, or for less time, from now on. The old handle ends. Result:
-    /// [MessagingResponse.Extended].
+    /// Sets a new expiry time for a delivered message, counted from now. The old handle becomes
+    /// invalid. Result: [MessagingResponse.Extended].
     record Extend(String topic, String group, Handle handle, long expiresAfterMillis) implements OfSubscription {}
 
-    /// Makes messages dead letters.
+    /// Turns delivered messages into dead letters, without further attempts.
     record GiveUp(String topic, String group, List<Handle> handles) implements Settling {
         public GiveUp {
             handles = List.copyOf(handles);
         }
     }
 
-    /// Lets a group continue at the first message that is not older than this. What was delivered to it
-    /// or has to be repeated is forgotten.
+    /// Moves a group to the first message that was stored at or after a time. The group's open
+    /// deliveries and pending retries are discarded.
     ///
-    /// @param toMillis since 1970; 0 for the oldest one, [Long#MAX_VALUE] for those to come
+    /// @param toMillis the time in milliseconds since 1970; 0 for the oldest message, or
+    ///     [Long#MAX_VALUE] to receive only future messages
     record SeekTime(String topic, String group, long toMillis) implements OfSubscription {}
 
-    /// Lets a group continue at an offset of a queue. What was delivered to it stays.
+    /// Moves a group to an offset in one queue. The group's open deliveries are kept.
     record SeekOffset(String topic, String group, int queue, long offset) implements OfSubscription {}
 
-    /// Delivers dead letters of a topic to the group again. They are deleted once acknowledged. Result:
-    /// [MessagingResponse.Replayed].
+    /// Delivers a group's dead letters from one topic to the group again. A dead letter is deleted
+    /// once it is acknowledged. Result: [MessagingResponse.Replayed].
     ///
-    /// @param topic that they were sent to
-    /// @param fromOffset in the topic of dead letters
-    /// @param countMax 1 to 1,000
+    /// @param topic the topic that the messages were originally sent to
+    /// @param fromOffset the first offset to read in the group's dead-letter topic
+    /// @param countMax the maximum number of dead letters to examine; 1 to 1,000
     record ReplayDeadLetters(String topic, String group, long fromOffset, int countMax) implements OfSubscription {
         @Override
         public void validate() {
@@ -331,6 +351,7 @@ public sealed interface MessagingOperation extends Validated
         }
     }
 
-    /// Does a bounded amount of what is due. Only for members; see [MessagingReader#nextDueMillis].
+    /// Runs a bounded amount of the work that is due, such as expiries and delayed messages. Only
+    /// members may send it; see [MessagingReader#nextDueMillis].
     record RunDue() implements MessagingOperation {}
 }

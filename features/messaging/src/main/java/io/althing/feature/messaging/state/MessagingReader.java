@@ -50,18 +50,19 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads topics, groups and messages of one state. Messages are read from the disk, all else too if
-/// it was not used lately.
+/// Reads topics, groups and messages from one view of the state. Reading messages accesses the
+/// disk, and so does reading other rows that were not used recently.
 public final class MessagingReader {
-    /// How many prepared messages one call of [#dueChecks] looks at.
+    /// The maximum number of prepared messages that one call of [#dueChecks] examines.
     private static final int CHECKS_SCANNED_MAX = 1_000;
 
     final KeyspaceView keys;
 
-    /// Requests often name many messages of one batch, which is then read once.
+    /// The batch that was read last. Requests often name many messages of one batch, which is then
+    /// decoded only once.
     private @Nullable Row<BatchKey, Batch> lastBatch;
 
-    /// @param keys of [MessagingModule#NUMBER]
+    /// @param keys the keyspace of the state machine [MessagingModule#NUMBER]
     public MessagingReader(KeyspaceView keys) {
         this.keys = keys;
     }
@@ -70,12 +71,13 @@ public final class MessagingReader {
         return keys.revision();
     }
 
-    /// Returns null if there is no such topic, or if it was deleted.
+    /// Returns a topic, or null if it does not exist or was deleted.
     public @Nullable Topic topic(String name) {
         return topic(name, Long.MAX_VALUE);
     }
 
-    /// Returns null if the topic that had this name at a revision was deleted.
+    /// Returns the topic that had this name at a revision. Returns null if that topic was deleted,
+    /// even if another topic has the name now.
     @Nullable
     Topic topic(String name, long revision) {
         var row = TOPICS.row(keys, name);
@@ -84,7 +86,7 @@ public final class MessagingReader {
                 : row.value().topic();
     }
 
-    /// Refuses the request if there is no such topic.
+    /// Returns a topic, and refuses the request if it does not exist.
     public Topic requireTopic(String name) {
         if (topic(name) instanceof Topic topic) {
             return topic;
@@ -106,9 +108,9 @@ public final class MessagingReader {
         return row == null ? 0 : row.createRevision();
     }
 
-    /// Returns topics in the order of their names, without deleted ones.
+    /// Returns a page of the topics, sorted by name and without deleted topics.
     ///
-    /// @param token of the page before; empty for the first page
+    /// @param token the token of the previous page; empty for the first page
     public Page<String, TopicEntry> topics(String token, int limit, Predicate<String> mayRead) {
         return TOPICS.all()
                 .afterToken(keys, token)
@@ -150,10 +152,11 @@ public final class MessagingReader {
         return BATCHES.where(topic, queue).from(topic, queue, offset);
     }
 
-    /// Passes on messages one by one from an offset on, and decodes no others.
+    /// Passes the messages of a queue, from an offset on, to a callback. Only the visited messages
+    /// are decoded.
     ///
-    /// @param each returns whether to continue
-    /// @return whether it wanted all of them
+    /// @param each receives a message, and returns whether to continue
+    /// @return true if the end of the queue was reached without the callback stopping
     boolean visit(String topic, int queue, long offset, Predicate<StoredMessage> each) {
         return batchesFrom(topic, queue, offset).scan(keys).allMatch(batch -> {
             for (long i = Math.max(offset, batch.key().firstOffset());
@@ -173,10 +176,12 @@ public final class MessagingReader {
                 position, batch.key().millis(), batch.value().messages().get(index));
     }
 
-    /// Returns messages from an offset on, or from the oldest one that is kept after it.
+    /// Returns the messages of a queue from an offset on. If that offset was deleted, starts at the
+    /// next message that is kept.
     ///
-    /// @param countMax at least 1
-    /// @param bytesMax of all of them; the first one can have more
+    /// @param countMax the maximum number of messages; at least 1
+    /// @param bytesMax the maximum size of all messages together. The first message is returned
+    ///     even if it is larger
     public List<StoredMessage> messages(String topic, int queue, long offset, int countMax, int bytesMax) {
         var messages = new ArrayList<StoredMessage>();
         long[] bytes = {0};
@@ -192,16 +197,17 @@ public final class MessagingReader {
         return !batchesFrom(topic, queue, offset).isEmpty(keys);
     }
 
-    /// Returns null if the message was deleted.
+    /// Returns the message at a position, or null if it was deleted.
     @Nullable
     StoredMessage message(String topic, String group, Position position) {
         var batch = batch(topic, group, position);
         return batch == null ? null : message(batch, position);
     }
 
-    /// Returns the batch that has a message; null if it was deleted.
+    /// Returns the batch that contains a message, or null if it was deleted.
     ///
-    /// @param group whose topic of dead letters is read if the position is there
+    /// @param group the group whose dead-letter topic is read if the position is in
+    ///     [Position#DEAD_LETTERS]
     @Nullable
     Row<BatchKey, Batch> batch(String topic, String group, Position position) {
         var batches = position.queue() == Position.DEAD_LETTERS
@@ -217,7 +223,8 @@ public final class MessagingReader {
         return lastBatch;
     }
 
-    /// Returns the offset of the first message that is not older than this.
+    /// Returns the offset of the first message that was stored at or after the given time, or the
+    /// end of the queue if there is none.
     public long offsetAt(String topic, int queue, long millis) {
         var state = queue(topic, queue);
         long low = state.firstOffset();
@@ -234,9 +241,9 @@ public final class MessagingReader {
         return low;
     }
 
-    /// Returns the messages of a delivery that are not acknowledged yet; null if there are none.
+    /// Returns a delivery with its unacknowledged messages, or null if the delivery does not exist.
     ///
-    /// @param id see [MessagingResponse.Taken#waiting]
+    /// @param id the id of the delivery; see [MessagingResponse.Taken#waiting]
     public @Nullable Delivery delivery(String topic, String group, long id) {
         var stored = DELIVERIES.get(keys, new ConsumerKey(topic, group, id));
         if (stored == null) {
@@ -259,13 +266,14 @@ public final class MessagingReader {
         return new Delivery(id, stored.expiresMillis(), messages);
     }
 
-    /// Returns the revision in which a consumer got its messages; 0 if it has none.
+    /// Returns the revision in which a delivery was created, or 0 if it does not exist.
     public long deliveredAt(String topic, String group, long id) {
         var row = DELIVERIES.row(keys, new ConsumerKey(topic, group, id));
         return row == null ? 0 : row.createRevision();
     }
 
-    /// Returns the key that changes when a consumer has got its delivery, or its lease has ended.
+    /// Returns the key to watch for a waiting request. The key changes when the request gets its
+    /// delivery or its lease ends.
     public static KeyRange changesOfWaiting(String topic, String group, long id) {
         return KeyRange.single(WAITERS.bytesOf(new ConsumerKey(topic, group, id)));
     }
@@ -285,7 +293,8 @@ public final class MessagingReader {
         return SUBSCRIPTIONS.get(keys, new SubscriptionKey(topic, group));
     }
 
-    /// Returns what a group has left of a topic; null if it never read it. Costs little.
+    /// Returns the backlog of a group in a topic, or null if the group has never read the topic.
+    /// This is cheap.
     public @Nullable GroupState state(String topic, String group) {
         var subscription = subscription(topic, group);
         if (subscription == null) {
@@ -312,7 +321,8 @@ public final class MessagingReader {
                 subscription.filter());
     }
 
-    /// Returns when the oldest message was stored that was never delivered to a group; 0 if there is none.
+    /// Returns the time at which the oldest message that a group has never received was stored, or
+    /// 0 if there is no such message.
     public long oldestWaitingMillis(String topic, String group) {
         var offsets = offsets(topic, group);
         return IntStream.range(0, offsets.size())
@@ -323,7 +333,8 @@ public final class MessagingReader {
                 .orElse(0);
     }
 
-    /// Returns where a group continues: the next offset of each queue; empty if it never read the topic.
+    /// Returns the next offset of a group in each queue, or an empty list if the group has never
+    /// read the topic.
     public List<Long> offsets(String topic, String group) {
         var subscription = subscription(topic, group);
         return subscription == null ? List.of() : subscription.offsets();
@@ -347,22 +358,25 @@ public final class MessagingReader {
                 .toList();
     }
 
-    /// Returns how many messages no consumer of a group could process.
+    /// Returns the number of a group's dead letters, which are the messages that its consumers
+    /// could not process.
     public int deadLetters(String group) {
         return BATCHES.where(ConsumerGroup.deadLetters(group)).count(keys);
     }
 
-    /// Returns whether this request of a producer was applied, so that a repetition adds no messages.
+    /// Returns whether this request of a producer was already applied, so that repeating it would
+    /// add no messages.
     public boolean isRepeated(MessagingOperation.Publish publish) {
         return PRODUCERS.get(keys, publish.producer()) instanceof ProducerWindow window
                 && window.contains(publish.sequence());
     }
 
-    /// Returns prepared messages whose senders have to be asked by now, the first ones first. It looks at a
-    /// limited number of them.
+    /// Returns the prepared messages whose senders are due to be asked, earliest first. One call
+    /// examines a limited number of messages.
     ///
-    /// @param canAsk whether a producer can be asked now. Other messages stay due, so continue behind them
-    /// @param token [DueChecks#nextToken] of the last call; empty for the beginning
+    /// @param canAsk tests whether a producer can be asked about a message now. Skipped messages
+    ///     stay due, so use the token to continue after them
+    /// @param token the [DueChecks#nextToken] of the previous call; empty to start at the beginning
     public DueChecks dueChecks(long nowMillis, Predicate<PreparedMessage> canAsk, String token, int limit) {
         var due = new ArrayList<PreparedMessage>();
         var page = CHECKS.all().through(nowMillis).afterToken(keys, token).page(keys, CHECKS_SCANNED_MAX, _ -> true);
@@ -383,7 +397,8 @@ public final class MessagingReader {
         return Timer.nextMillis(CHECKS, keys);
     }
 
-    /// Returns when [MessagingOperation.RunDue] has something to do; [Long#MAX_VALUE] if never. Costs little.
+    /// Returns the next time at which [MessagingOperation.RunDue] has work, or [Long#MAX_VALUE] if
+    /// there is none. This is cheap.
     public long nextDueMillis() {
         return Math.min(Timer.nextMillis(TIMERS, keys), Timer.nextMillis(SCHEDULED, keys));
     }
@@ -393,7 +408,7 @@ public final class MessagingReader {
         return List.of(TIMERS.all().range(), SCHEDULED.all().range());
     }
 
-    /// Returns how many messages wait for their time.
+    /// Returns the number of delayed messages that are waiting for their delivery time.
     public int scheduled() {
         return SCHEDULED.all().count(keys);
     }

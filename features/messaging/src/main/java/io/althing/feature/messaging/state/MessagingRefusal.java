@@ -4,23 +4,26 @@ import io.althing.feature.messaging.state.model.ConsumerGroup;
 import io.althing.platform.state.Refusal;
 import io.althing.platform.state.RefusalException;
 
-/// Why a request is refused. Clients see the names.
+/// The reasons for which a messaging request is refused. Clients see the names of these constants.
 public enum MessagingRefusal implements Refusal.Reason {
     NO_SUCH_TOPIC(Refusal.Kind.NOT_FOUND),
     NO_SUCH_GROUP(Refusal.Kind.NOT_FOUND),
-    /// There is another one of this name, or with another number of queues.
+    /// A topic, group or transaction with this name exists and differs from the request, for
+    /// example in its number of queues.
     EXISTS(Refusal.Kind.ALREADY_EXISTS),
-    /// The topic was deleted, and its messages still are being deleted.
+    /// The topic was deleted, and its messages are still being removed.
     BEING_DELETED(Refusal.Kind.FAILED_PRECONDITION),
-    /// The topic does not accept such messages.
+    /// The topic does not accept messages of this type.
     WRONG_TYPE(Refusal.Kind.FAILED_PRECONDITION),
     /// The transaction has no prepared message, or it was decided long ago.
     NO_SUCH_TRANSACTION(Refusal.Kind.NOT_FOUND),
-    /// The transaction was decided otherwise, or another member asks its sender.
+    /// The transaction was already decided differently, or another member has claimed the check of
+    /// its sender.
     DECIDED(Refusal.Kind.FAILED_PRECONDITION),
-    /// The message was delivered, or cancelled.
+    /// The delayed message was already delivered or cancelled.
     NOT_SCHEDULED(Refusal.Kind.NOT_FOUND),
-    /// The message was delivered again, or acknowledged.
+    /// The handle is no longer valid, because its delivery has expired or its message was
+    /// acknowledged.
     HANDLE_EXPIRED(Refusal.Kind.FAILED_PRECONDITION),
     /// The lease of the consumer has ended.
     NO_SUCH_LEASE(Refusal.Kind.NOT_FOUND),
@@ -28,7 +31,7 @@ public enum MessagingRefusal implements Refusal.Reason {
     NO_SUCH_QUEUE(Refusal.Kind.INVALID_ARGUMENT),
     /// The quota of the topic or of the cluster does not allow more messages.
     TOPIC_FULL(Refusal.Kind.RESOURCE_EXHAUSTED),
-    /// Other consumers of the group want messages that the filter leaves out.
+    /// The filter rejects messages that other consumers of the group want.
     OTHER_FILTER(Refusal.Kind.FAILED_PRECONDITION);
 
     private final Refusal.Kind kind;

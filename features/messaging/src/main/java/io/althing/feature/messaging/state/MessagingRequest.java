@@ -8,11 +8,13 @@ import java.util.List;
 /// A request to [MessagingModule]: all of its operations take effect, in this order and in one
 /// revision, or none. The result is a [MessagingResponse].
 public record MessagingRequest(List<MessagingOperation> operations) implements Validated {
-    /// All members stand still while they apply a request.
+    /// The maximum number of operations. A request must be short, because members apply nothing
+    /// else in the meantime.
     @Limit(of = "operations in one request")
     public static final int OPERATIONS_MAX = 100;
 
-    /// The most messages in all operations together: sent, requested, acknowledged and so on.
+    /// The maximum number of messages that all operations together may send, take, acknowledge or
+    /// otherwise handle.
     public static final int MESSAGES_MAX = 3_000;
 
     public MessagingRequest {
@@ -43,7 +45,9 @@ public record MessagingRequest(List<MessagingOperation> operations) implements V
         };
     }
 
-    /// @throws IllegalArgumentException if a message is for a time too far ahead
+    /// Checks the delivery times of the delayed messages.
+    ///
+    /// @throws IllegalArgumentException if a delivery time is more than a year after `nowMillis`
     public void checkDelays(long nowMillis) {
         for (MessagingOperation operation : operations) {
             if (operation instanceof Publish publish

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The response to a [MessagingRequest] whose operations all took effect.
 ///
-/// @param results one for each operation
+/// @param results one result for each operation, in the same order
 public record MessagingResponse(long revision, List<Result> results) implements ModuleResponse {
     public MessagingResponse {
         results = List.copyOf(results);
@@ -21,41 +21,57 @@ public record MessagingResponse(long revision, List<Result> results) implements 
     /// The result of an operation that has no result of its own.
     public record Completed() implements Result {}
 
+    /// The result of saving a topic or a group.
+    ///
     /// @param isCreated whether the topic or the group did not exist before
     public record Saved(boolean isCreated) implements Result {}
 
-    /// @param positions of the messages; empty if they are for later, or for a repeated request
-    /// @param scheduled the number of the first message that is for later, and those after it have the
-    ///     following ones; 0 if there is none
-    /// @param isRepeated whether the request was applied before, and now had no effect
+    /// The result of [MessagingOperation.Publish].
+    ///
+    /// @param positions the positions of the messages; empty if the messages are delayed or the
+    ///     request is a repetition
+    /// @param scheduled the number of the first delayed message, or 0 if the messages are not
+    ///     delayed. The other messages have the following numbers
+    /// @param isRepeated whether the request had already been applied, and had no effect this time
     public record Published(List<Position> positions, long scheduled, boolean isRepeated) implements Result {
         public Published {
             positions = List.copyOf(positions);
         }
     }
 
-    /// @param delivery null if there are no messages now
-    /// @param waiting the id of the delivery that the consumer gets later; 0 if it does not wait
+    /// The result of [MessagingOperation.Take].
+    ///
+    /// @param delivery the delivered messages; null if there are none now
+    /// @param waiting the id of the delivery that the consumer will get later; 0 if it is not
+    ///     waiting
     public record Taken(@Nullable Delivery delivery, long waiting) implements Result {}
 
-    /// @param known for each handle, whether its message was still delivered to that consumer
+    /// The result of a [MessagingOperation.Settling] operation.
+    ///
+    /// @param known for each handle, whether its message was still part of that delivery
     public record Acknowledged(List<Boolean> known) implements Result {
         public Acknowledged {
             known = List.copyOf(known);
         }
     }
 
-    /// @param queues those that the consumer holds now
+    /// The result of [OffsetOperation.LockQueues].
+    ///
+    /// @param queues the requested queues whose locks the consumer holds now
     public record Locked(List<MessagingTables.QueueKey> queues) implements Result {
         public Locked {
             queues = List.copyOf(queues);
         }
     }
 
-    /// @param handle the new one
+    /// The result of [MessagingOperation.Extend].
+    ///
+    /// @param handle the new handle of the message
     public record Extended(Handle handle) implements Result {}
 
-    /// @param count how many messages are delivered again
-    /// @param nextOffset to continue with; -1 if there are no more
+    /// The result of [MessagingOperation.ReplayDeadLetters].
+    ///
+    /// @param count the number of messages that will be delivered again
+    /// @param nextOffset the offset at which to continue; -1 if there are no more dead letters
     public record Replayed(int count, long nextOffset) implements Result {}
 }

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Executes the operations of one request.
 final class MessagingWriter {
-    /// More would let two requests have the same numbers.
+    /// How many unique numbers, such as delivery ids, one request may allocate. A number is the
+    /// revision times this value plus a counter, so more would collide with the next request.
     static final int NUMBERS_MAX = 1 << 12;
 
     private final Workspace keys;
@@ -174,7 +175,7 @@ final class MessagingWriter {
                 && !SCHEDULED.all().through(publish.deliverAtMillis()).isEmpty(keys);
     }
 
-    /// Adds messages to a topic, and gives them to the consumers that wait.
+    /// Appends messages to a topic, and assigns them to waiting consumers.
     ///
     /// @param queue the queue that the sender has chosen; null if the cluster chooses
     List<Position> send(Topic topic, @Nullable Integer queue, List<Message> messages) {
@@ -191,14 +192,15 @@ final class MessagingWriter {
         return positions;
     }
 
-    /// Gives the messages of a topic to all consumers that wait.
+    /// Assigns the messages of a topic to the waiting consumers of all groups.
     ///
-    /// @return how many messages it has looked at
+    /// @return the number of messages examined
     int serve(Topic topic) {
         return serveAfter(topic, "");
     }
 
-    /// Serves the groups whose names follow this one. Those beyond the budget are served in later entries.
+    /// Serves the waiting consumers of the groups whose names sort after `group`. If the work
+    /// budget runs out, a timer continues in a later log entry.
     int serveAfter(Topic topic, String group) {
         int looked = 0;
         var waiters = WAITERS.where(topic.name()).after(topic.name(), group);
@@ -213,15 +215,16 @@ final class MessagingWriter {
         return looked;
     }
 
-    /// Gives the messages of a topic to the consumers of a group that wait.
+    /// Assigns the messages of a topic to the waiting consumers of one group.
     ///
-    /// @return how many messages it has looked at
+    /// @return the number of messages examined
     int serve(@Nullable Topic topic, String group) {
         var dispatcher = dispatcher(topic, group);
         return dispatcher == null ? 1 : dispatcher.serve();
     }
 
-    /// Returns null if the group has not read the topic, or one of them was deleted.
+    /// Returns the dispatcher for a group in a topic. Returns null if the group has never read the
+    /// topic, or if the group or the topic was deleted.
     @Nullable
     Dispatcher dispatcher(@Nullable Topic topic, String name) {
         var group = reader.group(name);
@@ -288,7 +291,7 @@ final class MessagingWriter {
     }
 
     private Taken take(Topic topic, Take take) {
-        // The lease is that of the consumer's member, and no client chooses it.
+        // The lease belongs to the consumer's member. Clients cannot choose it, so it needs no permission check.
         if (take.lease() != 0 && !keys.hasLease(take.lease())) {
             throw MessagingRefusal.NO_SUCH_LEASE.because("the lease of the consumer has ended");
         }
@@ -297,7 +300,7 @@ final class MessagingWriter {
         var dispatcher = new Dispatcher(keys, topic, group, subscription);
         var existing = take.id() == 0 ? null : reader.delivery(topic.name(), group.name(), take.id());
         if (existing != null) {
-            // The request is repeated.
+            // This is a repeated request, so return the same delivery.
             return new Taken(existing, 0);
         }
         long id = take.id() == 0 ? number() : take.id();

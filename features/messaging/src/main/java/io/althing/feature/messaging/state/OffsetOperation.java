@@ -9,8 +9,9 @@ import io.althing.feature.messaging.state.model.MessagingNames;
 import io.althing.store.data.Limit;
 import java.util.List;
 
-/// What consumers do that read queues by offset and share them among themselves, as RocketMQ's classic
-/// clients do. Their group begins to exist with the first of these.
+/// An operation of consumers that read by offset and divide the queues among themselves, as
+/// RocketMQ's classic clients do. Joining, committing an offset or sending a message back creates
+/// the group if it does not exist.
 public sealed interface OffsetOperation extends MessagingOperation {
     String group();
 
@@ -24,10 +25,11 @@ public sealed interface OffsetOperation extends MessagingOperation {
         }
     }
 
-    /// Removes a member, unless it has joined with another lease meanwhile.
+    /// Removes the membership that a consumer has under one lease. A membership under another lease
+    /// is kept.
     record LeaveGroup(String group, String client, long lease) implements OffsetOperation {}
 
-    /// Stores where a group continues in a queue.
+    /// Stores the offset at which a group continues in a queue.
     record CommitOffset(String group, String topic, int queue, long offset) implements OffsetOperation {
         @Override
         public void validate() {
@@ -38,8 +40,8 @@ public sealed interface OffsetOperation extends MessagingOperation {
         }
     }
 
-    /// Gives queues to one consumer of a group for a minute, or takes them back. Those that another
-    /// consumer has stay with it. Result: [MessagingResponse.Locked].
+    /// Locks queues for one consumer of a group for a minute, or releases them. Queues that another
+    /// consumer has locked are left unchanged. Result: [MessagingResponse.Locked].
     record LockQueues(String group, String client, List<MessagingTables.QueueKey> queues, boolean isRelease)
             implements OffsetOperation {
         @Limit(of = "queues that one request locks")
@@ -59,12 +61,13 @@ public sealed interface OffsetOperation extends MessagingOperation {
         }
     }
 
-    /// Puts a message that a consumer could not process into [ConsumerGroup#retries], or makes it a dead
-    /// letter.
+    /// Sends a message that a consumer could not process to the group's retry topic,
+    /// [ConsumerGroup#retries], or turns it into a dead letter.
     ///
-    /// @param topic that it was sent to
-    /// @param retries the value of [Message#RETRIES] from now on
-    /// @param delayMillis until it is in the topic of retries, at most a year; negative for a dead letter
+    /// @param topic the topic that the message was originally sent to
+    /// @param retries the new value of the property [Message#RETRIES]
+    /// @param delayMillis the delay until the message enters the retry topic, at most a year;
+    ///     negative to make it a dead letter
     record SendBack(String group, String topic, Message message, int retries, long delayMillis)
             implements OffsetOperation {
         @Override

@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Reads what consumers need that send an [OffsetOperation].
+/// Reads the state of consumers that read by offset: group members, committed offsets and offset
+/// resets. See [OffsetOperation].
 public final class OffsetReader {
-    /// An operator has moved a group to an offset.
+    /// Records that an operator has reset a group's offset in a queue.
     public record Moved(QueueKey queue, long offset, long revision) {}
 
     private final KeyspaceView keys;
@@ -26,7 +27,7 @@ public final class OffsetReader {
         this.reader = reader;
     }
 
-    /// Returns the offset that a group has stored; negative for none.
+    /// Returns the committed offset of a group in a queue, or a negative number if there is none.
     public long committed(String group, String topic, int queue) {
         var subscription = reader.subscription(topic, group);
         return subscription == null || queue < 0 || queue >= subscription.next().size()
@@ -54,7 +55,8 @@ public final class OffsetReader {
         return member.equals(MEMBERS.get(keys, new MessagingTables.MemberKey(group, client, lease)));
     }
 
-    /// Returns the last move in each queue, as long as the members of that time are connected.
+    /// Returns the latest offset reset in each queue. A reset is kept only while the member whose
+    /// lease it is attached to stays connected.
     public List<Moved> moves(String group) {
         return SEEKS.where(group)
                 .scan(keys)
@@ -62,7 +64,8 @@ public final class OffsetReader {
                 .toList();
     }
 
-    /// Returns when a message was stored, since 1970; 0 if it is not kept.
+    /// Returns when a message was stored, in milliseconds since 1970, or 0 if the queue does not
+    /// have the message.
     public long storedMillis(String topic, int queue, long offset) {
         var batch = MessagingReader.batchesFrom(topic, queue, offset).first(keys);
         return batch == null || !batch.key().has(offset) ? 0 : batch.key().millis();

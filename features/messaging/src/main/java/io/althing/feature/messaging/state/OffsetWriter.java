@@ -34,7 +34,7 @@ import java.util.TreeSet;
 
 /// Executes each [OffsetOperation].
 final class OffsetWriter {
-    /// Twice as long as RocketMQ's clients trust a lock.
+    /// How long a queue lock lasts. This is twice as long as RocketMQ's clients rely on a lock.
     private static final Duration LOCK_TTL = Duration.ofMinutes(1);
 
     private final Workspace keys;
@@ -98,7 +98,8 @@ final class OffsetWriter {
         new Dispatcher(keys, topic, group, subscription).seek(commit.queue(), commit.offset());
     }
 
-    /// The locks of one request share a lease that no member renews.
+    /// Locks or releases queues, and returns the queues that were locked. The locks of one request
+    /// share a lease that is never renewed: a client extends its locks by locking again.
     private List<QueueKey> lock(LockQueues request) {
         var granted = new ArrayList<QueueKey>();
         var earlierLeases = new TreeSet<Long>();
@@ -154,10 +155,11 @@ final class OffsetWriter {
         return reader.requireTopic(name);
     }
 
-    /// Lets consumers that read by offset get a dead letter again, if the group has such consumers.
+    /// Replays a dead letter through the group's retry topic, if the group's consumers read by
+    /// offset.
     ///
-    /// @param isTaken whether the group has had consumers to which the cluster delivers
-    /// @return whether it has done that
+    /// @param isTaken whether the group has had consumers to which the cluster assigns messages
+    /// @return whether the message was replayed in this way
     boolean replay(String group, StoredMessage deadLetter, boolean isTaken) {
         if (MEMBERS.where(group).isEmpty(keys) && (isTaken || !TOPICS.contains(keys, ConsumerGroup.retries(group)))) {
             return false;
@@ -167,9 +169,10 @@ final class OffsetWriter {
         return true;
     }
 
-    /// Tells the members of a group, which keep their offsets in memory, where an operator has moved it.
+    /// Records an operator's offset reset for the connected members of a group, which keep their
+    /// offsets in memory and must be told.
     ///
-    /// @param offsets of the first queue and of those that follow it
+    /// @param offsets the new offsets of `firstQueue` and of the queues that follow it
     void announceSeek(String group, String topic, int firstQueue, List<Long> offsets) {
         var member = MEMBERS.where(group).first(keys);
         for (int i = 0; member != null && i < offsets.size(); i++) {

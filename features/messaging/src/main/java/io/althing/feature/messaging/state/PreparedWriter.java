@@ -10,16 +10,17 @@ import io.althing.store.data.Limit;
 import io.althing.store.module.Workspace;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps messages until their senders have decided.
+/// Stores prepared (transactional) messages until their senders commit them or roll them back.
 final class PreparedWriter {
-    /// Between two questions to a sender.
+    /// The interval at which a sender is asked about an undecided message.
     private static final long CHECK_MILLIS = 30_000;
 
-    /// After so many questions without an answer a message is rolled back.
+    /// A message is rolled back after this many checks without an answer.
     @Limit(of = "questions about a prepared message", beyond = "it is rolled back")
     private static final int CHECKS_MAX = 15;
 
-    /// How long an outcome is known, and a message waits whose sender cannot be asked.
+    /// How long after its preparation a transaction is forgotten. This applies both to its outcome
+    /// and to an undecided message whose sender cannot be asked.
     private static final long KEPT_MILLIS = 86_400_000;
 
     private final Workspace keys;
@@ -31,7 +32,8 @@ final class PreparedWriter {
     void prepare(MessagingOperation.Prepare prepare) {
         var existing = PREPARED.get(keys, prepare.id());
         if (existing != null) {
-            // A client that repeats a request gives its message another time, and may have decided meanwhile.
+            // Recognise a repetition by its sender too. A client that retries puts a new timestamp on its message,
+            // and may have decided meanwhile.
             boolean isRepeated = !prepare.sender().isEmpty() && prepare.sender().equals(existing.sender())
                     || existing instanceof Open open && prepare.message().equals(open.message());
             if (isRepeated && prepare.topic().equals(existing.topic())) {
@@ -47,7 +49,8 @@ final class PreparedWriter {
         new DueTask.ForgetPrepared(prepare.id()).runAt(keys.timeAfter(KEPT_MILLIS), keys);
     }
 
-    /// Returns the message that has to be delivered now; null for none.
+    /// Commits or rolls back a prepared message. Returns the message if it must be delivered now,
+    /// and null otherwise.
     @Nullable
     Open end(String id, boolean isCommit) {
         var row = PREPARED.row(keys, id);
@@ -68,7 +71,8 @@ final class PreparedWriter {
         return null;
     }
 
-    /// Lets one member ask a sender. After too many questions without answer the message is rolled back.
+    /// Lets exactly one member claim the next check of a message. After too many unanswered checks,
+    /// rolls the message back instead.
     void takeCheck(String id, int checks) {
         if (!(PREPARED.get(keys, id) instanceof Open open) || open.checks() != checks) {
             throw decided(id);

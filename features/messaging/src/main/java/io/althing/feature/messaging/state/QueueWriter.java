@@ -23,10 +23,11 @@ import java.util.TreeMap;
 
 /// Adds messages to queues, and deletes old ones.
 final class QueueWriter {
-    /// How many keys one request deletes because a queue is too large. Each adds one, so queues shrink.
+    /// The maximum number of batches that one append deletes from a queue that is too large. An
+    /// append adds only one batch, so the queue shrinks over time.
     private static final int TRIMMED_MAX = 16;
 
-    /// How many keys one task deletes.
+    /// The maximum number of batches that one retention task deletes.
     private static final int DELETED_MAX = 500;
 
     private final Workspace keys;
@@ -37,7 +38,8 @@ final class QueueWriter {
         this.reader = new MessagingReader(keys);
     }
 
-    /// @return their positions, in the same order
+    /// Appends messages to a topic, and returns their positions in the same order. A message with
+    /// an order key goes to the queue for that key's hash.
     List<Position> append(Topic topic, List<Message> messages) {
         var queues = new TreeMap<Integer, List<Message>>();
         var chosen = new ArrayList<Integer>();
@@ -56,7 +58,7 @@ final class QueueWriter {
                 .toList();
     }
 
-    /// @return the offset of the first one
+    /// Appends messages to one queue as one batch, and returns the offset of the first message.
     long append(Topic topic, int queue, List<Message> messages) {
         var end = reader.end(topic.name(), queue);
         long millis = keys.calendarMillis();
@@ -76,7 +78,8 @@ final class QueueWriter {
         return end.nextOffset();
     }
 
-    /// Deletes the oldest messages of a queue that is too large. The latest ones stay, however large they are.
+    /// Deletes the oldest batches of a queue that is too large. The newest batch is always kept,
+    /// however large it is.
     private QueueEnd trim(Topic topic, int queue, QueueEnd end) {
         var left = end;
         for (int i = 0; i < TRIMMED_MAX && left.sizeBytes() > topic.queueBytesMax(); i++) {
@@ -90,10 +93,10 @@ final class QueueWriter {
         return left;
     }
 
-    /// Deletes messages that are too old or above a size that was lowered, and looks again when the next ones
-    /// are.
+    /// Deletes the batches of a queue that are past the retention time or beyond the retention
+    /// size, and sets the timer for the next deletion.
     ///
-    /// @return how many keys it has deleted
+    /// @return the number of batches deleted
     int deleteOld(Topic topic, int queue) {
         var end = reader.end(topic.name(), queue);
         var left = end;
@@ -122,7 +125,8 @@ final class QueueWriter {
         return deleted;
     }
 
-    /// Deletes a dead letter that was processed in the end. Each has a key of its own.
+    /// Deletes a dead letter that was finally processed. Each dead letter is a batch of its own, so
+    /// no other message is affected.
     void deleteDeadLetter(String group, long offset) {
         String topic = ConsumerGroup.deadLetters(group);
         var batch = reader.batch(topic, group, new Position(0, offset));
@@ -137,8 +141,8 @@ final class QueueWriter {
         }
     }
 
-    /// Adds a message that no consumer of a group could process. The topic begins to exist with the
-    /// first one; while it is being deleted, this one is deleted too.
+    /// Appends a message to the group's dead-letter topic, and creates that topic if needed. If
+    /// that topic is being deleted, the message is dropped.
     void addDeadLetter(String group, Message message) {
         String name = ConsumerGroup.deadLetters(group);
         var entry = TOPICS.get(keys, name);

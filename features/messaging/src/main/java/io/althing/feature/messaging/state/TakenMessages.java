@@ -6,7 +6,7 @@ import io.althing.feature.messaging.state.model.StoredMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Collects the messages of a delivery, up to what the consumer can take.
+/// Collects the messages of one delivery, up to the consumer's limits for count and size.
 final class TakenMessages {
     private final List<Entry> entries = new ArrayList<>();
     private final List<Delivery.Received> messages = new ArrayList<>();
@@ -33,7 +33,8 @@ final class TakenMessages {
         return countMax - entries.size();
     }
 
-    /// A consumer gets one message even if it is larger than what it can take.
+    /// Returns whether a message fits into the delivery. The first message fits even if it exceeds
+    /// the size limit.
     boolean fits(StoredMessage message) {
         return countLeft() > 0 && (isEmpty() || message.message().sizeBytes() <= bytesMax - bytes);
     }

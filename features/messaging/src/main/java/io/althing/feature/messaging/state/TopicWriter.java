@@ -25,7 +25,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 
-/// Creates, changes and deletes topics, groups, and what the module remembers of producers.
+/// Creates, updates and deletes topics and groups, and maintains the records that deduplicate the
+/// requests of producers.
 final class TopicWriter {
     private static final long PRODUCER_MILLIS = 3_600_000;
 
@@ -37,7 +38,7 @@ final class TopicWriter {
         this.reader = new MessagingReader(keys);
     }
 
-    /// Returns whether it did not exist before.
+    /// Creates or updates a topic, and returns true if it was created.
     boolean save(Topic topic, boolean isNew) {
         var existing = TOPICS.get(keys, topic.name());
         if (existing != null && existing.isDeleted()) {
@@ -63,7 +64,8 @@ final class TopicWriter {
         return existing == null;
     }
 
-    /// Only for what clients send: messages that were accepted for later are delivered in any case.
+    /// Refuses messages that would exceed the topic's quota. This is checked only when a client
+    /// sends them: delayed and prepared messages that were accepted are always delivered.
     void checkQuota(Topic topic, List<Message> messages) {
         if (!topic.hasQuota()) {
             return;
@@ -100,7 +102,7 @@ final class TopicWriter {
         keys.runOnAccount(User.account(User.ROOT), work);
     }
 
-    /// Returns whether it did not exist before.
+    /// Creates or updates a group, and returns true if it was created.
     boolean save(ConsumerGroup group, boolean isNew) {
         var existing = reader.group(group.name());
         if (isNew && existing != null && !existing.equals(group)) {
@@ -122,7 +124,8 @@ final class TopicWriter {
         GROUPS.delete(keys, name);
     }
 
-    /// Returns the group that a consumer names. One that is new is ordered if its topic is.
+    /// Returns a group, and creates it if it does not exist. A new group is ordered if the topic is
+    /// ordered.
     ConsumerGroup groupOrNew(String name, Topic topic) {
         var existing = reader.group(name);
         if (existing != null) {
@@ -133,9 +136,10 @@ final class TopicWriter {
         return created;
     }
 
-    /// Returns how far a group has read a topic. One that begins gets all messages that are kept.
+    /// Returns the subscription of a group to a topic, and creates it if needed. A new subscription
+    /// starts at the oldest message.
     ///
-    /// @param generation for a new one
+    /// @param generation the generation number for a new subscription
     StoredSubscription subscription(Topic topic, ConsumerGroup group, long generation) {
         var existing = reader.subscription(topic.name(), group.name());
         if (existing != null) {
@@ -155,16 +159,17 @@ final class TopicWriter {
         SUBSCRIPTIONS.delete(keys, new SubscriptionKey(topic, group));
     }
 
-    /// Forgets what was delivered to a group or has to be repeated. There is a bound for deliveries, and
-    /// the rest is deleted later: the group has to go on with another generation.
+    /// Discards the deliveries and retries of a subscription. Deliveries are bounded in number and
+    /// are deleted now. The other rows are deleted later by a task, so the subscription must
+    /// continue with a new generation.
     void forgetDeliveries(String topic, String group, StoredSubscription subscription) {
         DELIVERIES.where(topic, group).delete(keys, Integer.MAX_VALUE);
         new DueTask.PurgeGeneration(new Generation(topic, group, subscription.generation())).runAt(0, keys);
     }
 
-    /// Remembers a request of a producer.
+    /// Records a producer's request for deduplication.
     ///
-    /// @return false if it was applied before
+    /// @return false if the request was already applied
     boolean isFirst(String producer, long sequence) {
         var known = PRODUCERS.get(keys, producer);
         var window = known == null ? ProducerWindow.NEW : known;
@@ -178,24 +183,26 @@ final class TopicWriter {
         return true;
     }
 
-    /// Keeps the number of a message for later, so that a repeated request returns it, too.
+    /// Records the number of a request's first delayed message, so that a repeated request returns
+    /// the same number.
     void rememberScheduled(String producer, long sequence, long number) {
         SCHEDULED_BY.put(keys, new RequestKey(producer, sequence), number);
-        // Each request adds one and deletes one, so a producer has no more than its window.
+        // Each request adds one row and deletes at most one, so a producer never has more rows than its window.
         var all = SCHEDULED_BY.where(producer);
         if (all.count(keys) > ProducerWindow.SIZE_MAX) {
             all.delete(keys, 1);
         }
     }
 
-    /// Returns what [#rememberScheduled] has kept; 0 for nothing.
+    /// Returns the number that [#rememberScheduled] recorded for a request, or 0 if there is none.
     long scheduledBy(String producer, long sequence) {
         return Objects.requireNonNullElse(SCHEDULED_BY.get(keys, new RequestKey(producer, sequence)), 0L);
     }
 
-    /// Forgets a producer that was not seen for an hour.
+    /// Forgets a producer that has not been seen for an hour, or sets the timer again if it has
+    /// been seen.
     ///
-    /// @return how many rows it has looked at
+    /// @return the number of rows examined
     int forgetProducer(String producer) {
         var window = PRODUCERS.get(keys, producer);
         if (window != null && window.seenMillis() + PRODUCER_MILLIS > keys.timeMillis()) {

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A [MessagingWorkload] on a simulated cluster.
+/// Runs a [MessagingWorkload] on a simulated cluster.
 public final class ClusterMessaging implements MessagingMembers, Workload {
     private static final long SECOND = 1_000_000_000L;
 
@@ -38,7 +38,7 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
     private final StateMachineModules modules = Features.stateMachines();
     private final int clients;
 
-    /// @param clients how many producers; 0 for no messages
+    /// @param clients the number of producers; 0 turns this workload off
     public ClusterMessaging(
             SimScheduler simScheduler, SimCluster cluster, RequestRecorder requestRecorder, int clients) {
         this.clients = clients;
@@ -58,7 +58,7 @@ public final class ClusterMessaging implements MessagingMembers, Workload {
         }
     }
 
-    /// Lets all messages be consumed.
+    /// Stops sending messages and injecting failures, so that all messages get consumed.
     @Override
     public void calm() {
         workload.calm();

@@ -18,7 +18,8 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Programs that receive messages, and acknowledge, reject, give up or forget them.
+/// Simulates consumers that receive messages, and then randomly acknowledge, reject, give up or
+/// forget them.
 final class Consumers {
     private static final long SECOND = 1_000_000_000L;
     private static final long EXPIRES_MILLIS = 3_000;
@@ -29,12 +30,12 @@ final class Consumers {
     private final MessagingMembers members;
     private final Map<String, SentMessage> sent;
 
-    /// Whether all messages are processed at the first attempt.
+    /// If true, the consumers stop failing and acknowledge every message that they receive.
     boolean isCalm;
 
     boolean isStopped;
 
-    /// @param sent by text
+    /// @param sent the messages that were sent, by their body text
     Consumers(SimScheduler simScheduler, MessagingMembers members, Map<String, SentMessage> sent) {
         this.scheduler = simScheduler;
         this.members = members;
@@ -45,7 +46,7 @@ final class Consumers {
         new Run(client, history, scheduler.randomness().of("consumers", client)).pause();
     }
 
-    /// One program, which does one thing after the other.
+    /// One simulated consumer, which performs one step at a time.
     private final class Run {
         private final int client;
         private final GroupHistory history;
@@ -77,7 +78,7 @@ final class Consumers {
             boolean isWaiting = random.nextInt(3) > 0;
             if (isWaiting && lease == 0) {
                 long id = random.nextLong(1, Long.MAX_VALUE);
-                // Clocks of members can be fast.
+                // Assume an early expiry, because the clocks of members can run fast.
                 long endNanos = scheduler.nowNanos() + LEASE_SECONDS * SECOND * 4 / 5;
                 members.grantLease(client, id, LEASE_SECONDS, isGranted -> {
                     lease = isGranted ? id : 0;
@@ -119,7 +120,8 @@ final class Consumers {
             }
         }
 
-        /// A request can wait until its lease ends.
+        /// Records that a request may take messages unnoticed. It can keep waiting until its lease
+        /// ends.
         private void lost() {
             history.lost(scheduler.nowNanos() + 2 * LEASE_SECONDS * SECOND);
         }
@@ -146,7 +148,8 @@ final class Consumers {
             }
         }
 
-        /// Messages that have come since the last look are for others.
+        /// Cancels a waiting request. Messages that arrived since the last poll go to other
+        /// consumers.
         private void stop(long id) {
             var stop = new MessagingOperation.StopWaiting(MessagingWorkload.TOPIC, group, id);
             members.write(client, stop, response -> {
@@ -157,7 +160,7 @@ final class Consumers {
             });
         }
 
-        /// The program fails and starts again, without its lease.
+        /// Simulates a crash and restart of the consumer, which loses its lease.
         private void restart() {
             lost();
             lease = 0;
@@ -190,7 +193,8 @@ final class Consumers {
             scheduler.after(random.nextLong(workNanos), () -> finish(receipts));
         }
 
-        /// Acknowledges all messages, or only the first ones.
+        /// Acknowledges all messages or only the first few. The rest are rejected, extended, given
+        /// up or forgotten.
         private void finish(List<Receipt> receipts) {
             int good = happens(3) ? random.nextInt(receipts.size() + 1) : receipts.size();
             var rest = receipts.subList(good, receipts.size());
@@ -271,7 +275,8 @@ final class Consumers {
             });
         }
 
-        /// Keeps the first message for longer, and leaves the others.
+        /// Extends the delivery of the first message and acknowledges it later. The other messages
+        /// are left to expire.
         private void extend(List<Receipt> receipts) {
             var receipt = receipts.getFirst();
             var operation =

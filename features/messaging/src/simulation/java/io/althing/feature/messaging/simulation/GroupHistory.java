@@ -12,21 +12,23 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What the consumers of a group have received, and the checks of it.
+/// Records what the consumers of one group have received, and checks it against the delivery
+/// guarantees.
 final class GroupHistory {
     private static final long SECOND = 1_000_000_000L;
 
-    /// A request can take effect this long after its client has given it up.
+    /// How long after its client has given up a request can still take effect.
     private static final long LATE_NANOS = 10 * SECOND;
 
     final ConsumerGroup group;
 
-    /// The tag of the messages that it wants; empty for all.
+    /// The tag of the messages that the group selects; empty for all messages.
     final String filter;
 
     private final SortedMap<String, List<Receipt>> receipts = new TreeMap<>();
 
-    /// Until when requests can get messages whose consumers do not learn it.
+    /// For each lost request, the time until which it may take messages without its consumer
+    /// noticing.
     private final List<Long> lostUntilNanos = new ArrayList<>();
 
     GroupHistory(ConsumerGroup group, String filter) {
@@ -44,12 +46,13 @@ final class GroupHistory {
         receipts.computeIfAbsent(message.text, _ -> new ArrayList<>()).add(receipt);
     }
 
-    /// A request has an unknown outcome, or its consumer fails while it waits.
+    /// Records a lost request: its outcome is unknown, or its consumer has crashed while waiting.
     void lost(long untilNanos) {
         lostUntilNanos.add(untilNanos + LATE_NANOS);
     }
 
-    /// How many messages its consumers have received at this attempt or a later one.
+    /// Returns how many messages the group's consumers have received at the given attempt or a
+    /// later attempt.
     int received(int attempt) {
         return (int) receipts.values().stream()
                 .flatMap(List::stream)
@@ -112,8 +115,8 @@ final class GroupHistory {
                 () -> "is a dead letter of " + group.name() + " too early: " + all);
     }
 
-    /// Of the messages with one order key, each is delivered for the last time before the next one is for
-    /// the first time.
+    /// Checks the order within each order key: the last delivery of a message must come before the
+    /// first delivery of the next message.
     private void checkOrder() {
         var last = new TreeMap<String, Receipt>();
         receipts.values().stream()

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 
-/// Consumers that are connected to members, wait at a topic without messages, and give up. Once all faults
-/// are healed, their requests must end, and a member must keep a lease alive for longer than its TTL.
+/// Simulates consumers that connect to members, wait on an empty topic, and then abandon their
+/// requests. After all faults are healed, it checks that those requests end, and that a member
+/// keeps a lease alive for longer than its TTL.
 final class IdleConsumers {
     private static final long SECOND = 1_000_000_000L;
     private static final long LONGER_THAN_TTL_NANOS = 13 * SECOND;
@@ -28,7 +29,7 @@ final class IdleConsumers {
     private static final int CLIENT = 599;
     private static final String TOPIC = "idle";
 
-    /// One consumer, at one run of a member's process.
+    /// A consumer that is connected to one incarnation of a member's process.
     private record Connection(SimMember member, int incarnation, ConnectedConsumers consumers, ConsumerLease lease) {
         boolean isOpen() {
             return member.isUp() && member.incarnation() == incarnation;
@@ -61,7 +62,7 @@ final class IdleConsumers {
         return consumers;
     }
 
-    /// They take part in few runs, because they make a run longer.
+    /// Starts the consumers in one of three runs only, because they make a run longer.
     void start() {
         isRunning = random.nextInt(3) == 0;
         if (isRunning) {
@@ -110,7 +111,8 @@ final class IdleConsumers {
         var take = new MessagingOperation.Take(TOPIC, TOPIC, "", 1, 1, 3_000, true, lease, false, id);
         var stop = new MessagingOperation.StopWaiting(TOPIC, TOPIC, id);
         members.write(CLIENT, take, response -> {
-            // A request with an unknown outcome can be delayed for longer than a real one.
+            // Track only requests with a known outcome. The simulator can delay the others for longer than is
+            // possible in reality.
             if (response != null) {
                 abandoned.add(id);
                 scheduler.after(
@@ -135,7 +137,8 @@ final class IdleConsumers {
         }
     }
 
-    /// Tries again if the lease is not granted, or its member leaves the cluster.
+    /// Checks that a member keeps a lease alive beyond its TTL. Tries again if the lease is not
+    /// granted, or its member leaves the cluster.
     private void holdLease() {
         Connection at = anyConnection();
         var held = new Connection(at.member, at.incarnation, at.consumers, at.consumers.newLease());
@@ -158,7 +161,8 @@ final class IdleConsumers {
         });
     }
 
-    /// Ends the leases only after the requests, which would end with them.
+    /// Returns whether all abandoned requests have ended. Closes the leases only then, because
+    /// closing them would end the requests too.
     boolean isOver(StoreView store) {
         if (isRunning && isLeaseChecked) {
             var reader = new MessagingReader(store.keys(MessagingModule.NUMBER));

@@ -6,7 +6,7 @@ import io.althing.store.command.ModuleResponse;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The members that a [MessagingWorkload] uses.
+/// The interface through which a [MessagingWorkload] reaches the members of a cluster.
 public interface MessagingMembers {
     /// Returns the state of any member, which can lag behind; null if none runs.
     @Nullable
@@ -15,13 +15,14 @@ public interface MessagingMembers {
     /// Returns the time of the last request that was applied.
     long nowMillis();
 
-    /// Sends a request through any member that runs.
+    /// Sends a request through any running member.
     ///
-    /// @param then gets null if the outcome is unknown, or the request was not accepted
+    /// @param then receives the response, or null if the outcome is unknown or the request was not
+    ///     accepted
     void write(int client, MessagingOperation operation, Consumer<@Nullable ModuleResponse> then);
 
-    /// Grants a lease that is not renewed.
+    /// Grants a lease that is never renewed.
     ///
-    /// @param then gets whether it is certain that it was granted
+    /// @param then receives true if the lease was certainly granted
     void grantLease(int client, long id, int seconds, Consumer<Boolean> then);
 }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// Producers and consumers of one topic. See [GroupHistory] for what is checked of what consumers
+/// Runs simulated producers and consumers on one topic. [GroupHistory] checks what the consumers
 /// receive.
 public final class MessagingWorkload {
     static final String TOPIC = "orders";
@@ -30,7 +30,7 @@ public final class MessagingWorkload {
     private final List<GroupHistory> groups;
     private boolean isStarted;
 
-    /// @param pauseNanosMax between two messages of a producer
+    /// @param pauseNanosMax the longest pause between two sends of one producer
     public MessagingWorkload(SimScheduler simScheduler, MessagingMembers members, long pauseNanosMax) {
         this.members = members;
         this.producers = new Producers(simScheduler, members, pauseNanosMax);
@@ -42,7 +42,9 @@ public final class MessagingWorkload {
         return new GroupHistory(new ConsumerGroup(name, isOrdered, ATTEMPTS_MAX, 100, 1_000), filter);
     }
 
-    /// @param clients how many producers; each group has half as many consumers
+    /// Creates the topic and the groups, and starts the clients.
+    ///
+    /// @param clients the number of producers. Each group gets half as many consumers
     public void start(int clients) {
         var setUp = new ArrayList<MessagingOperation>();
         setUp.add(new MessagingOperation.SaveTopic(new Topic(TOPIC, TopicType.ANY, 2, 1L << 40, 1L << 40), true));
@@ -50,7 +52,8 @@ public final class MessagingWorkload {
         setUp(setUp, clients);
     }
 
-    /// A new cluster accepts messages only after a moment, so this tries again.
+    /// Executes the setup operations in order, and then starts the clients. Retries each operation,
+    /// because a new cluster does not accept requests immediately.
     private void setUp(List<MessagingOperation> operations, int clients) {
         if (producers.isClosed) {
             return;
@@ -73,7 +76,8 @@ public final class MessagingWorkload {
                         clients));
     }
 
-    /// Returns the producer that is connected to a member, and that answers for all senders.
+    /// Returns the producer that is connected to a member. It answers transaction checks on behalf
+    /// of all senders.
     public ConnectedProducers.Producer producerAt(long member) {
         return producers.new Connection(member);
     }
@@ -87,13 +91,13 @@ public final class MessagingWorkload {
                 () -> "was delivered early, at " + stored.storedMillis() + ": " + message);
     }
 
-    /// From now on no message is sent, and all are processed.
+    /// Stops the producers, and lets the consumers process all remaining messages without failures.
     public void calm() {
         producers.isClosed = true;
         consumers.isCalm = true;
     }
 
-    /// Returns whether all messages were consumed. Consumers stop then.
+    /// Returns whether all messages were consumed, and stops the consumers if so.
     public boolean isOver(MessagingReader reader) {
         if (!isStarted) {
             return producers.isClosed;
@@ -119,7 +123,7 @@ public final class MessagingWorkload {
         return groups.stream().mapToInt(each -> each.received(1)).sum();
     }
 
-    /// How many messages were received at the last attempt before they become dead letters.
+    /// Returns how many messages were received at their last attempt before becoming dead letters.
     public int receivedAtLast() {
         return groups.stream().mapToInt(each -> each.received(ATTEMPTS_MAX)).sum();
     }

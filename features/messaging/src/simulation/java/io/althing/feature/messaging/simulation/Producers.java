@@ -18,22 +18,23 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Programs that send messages: at once, for later, and prepared ones. Some fail before they have
-/// decided, or before the cluster knows the decision.
+/// Simulates producers that send immediate, delayed and transactional messages. Some producers fail
+/// before they decide a transaction, or before the cluster learns the decision.
 final class Producers {
     private static final long SECOND = 1_000_000_000L;
 
-    /// How often a request with an unknown outcome is sent.
+    /// The maximum number of times that a publish with an unknown outcome is sent.
     private static final int ATTEMPTS_MAX = 20;
 
     private static final int ORDER_KEYS = 4;
     private static final int TAGS = 3;
     private static final int ANSWERING_CLIENT = 500;
 
-    /// A message names one of so many connections as its sender. The last one is at no member.
+    /// The number of sender ids that prepared messages use. The last id is not connected to any
+    /// member.
     private static final int SENDERS = 4;
 
-    /// The share of questions without an answer, until the producers are closed.
+    /// The fraction of transaction checks that get no answer, until the producers are closed.
     private static final double LOST_ANSWERS = 0.2;
 
     private final SimScheduler scheduler;
@@ -42,10 +43,10 @@ final class Producers {
     private final RandomGenerator answers;
     private int active;
 
-    /// By text.
+    /// All messages that were sent, by their body text.
     final SortedMap<String, SentMessage> sent = new TreeMap<>();
 
-    /// Sends no more messages.
+    /// If true, the producers send no more messages.
     boolean isClosed;
 
     Producers(SimScheduler simScheduler, MessagingMembers members, long pauseNanosMax) {
@@ -63,7 +64,7 @@ final class Producers {
         return isClosed && active == 0;
     }
 
-    /// Answers the questions of one member.
+    /// A producer connected to one member, which answers that member's transaction checks.
     final class Connection implements ConnectedProducers.Producer {
         private final long member;
 
@@ -96,7 +97,7 @@ final class Producers {
         }
     }
 
-    /// Checks the response to a decision.
+    /// Checks that a commit or rollback was not refused.
     private static void checkDecided(String transaction, @Nullable ModuleResponse response) {
         Checks.require(
                 !(response instanceof Refusal), () -> "the decision of " + transaction + " was refused: " + response);
@@ -181,9 +182,9 @@ final class Producers {
             });
         }
 
-        /// Sends a request until its outcome is known, or too often.
+        /// Sends a request until its outcome is known, at most `attempts` times.
         ///
-        /// @param then gets null if it is not known
+        /// @param then receives the response, or null if the outcome is still unknown
         private void send(MessagingOperation operation, int attempts, Consumer<@Nullable ModuleResponse> then) {
             members.write(client, operation, response -> {
                 if (response == null && attempts > 1) {
@@ -208,7 +209,8 @@ final class Producers {
                     }));
         }
 
-        /// The id of the transaction is the text of its message.
+        /// Prepares a transactional message, and decides it later. The body text of the message
+        /// serves as the transaction id.
         private void prepare() {
             var message = message(0, true);
             var operation = new MessagingOperation.Prepare(
@@ -228,11 +230,12 @@ final class Producers {
         }
 
         private void decide(SentMessage message) {
-            // A program that fails now has rolled back its own changes.
+            // Record the local decision first. A producer that crashes before deciding counts as having rolled
+            // back.
             boolean isCommit = random.nextInt(3) > 0;
             message.fate = isCommit ? Fate.SENT : Fate.NEVER;
             if (random.nextInt(3) == 0) {
-                // The cluster has to ask.
+                // Do not report the decision, so that the cluster has to ask for it.
                 end();
                 return;
             }

@@ -2,36 +2,38 @@ package io.althing.feature.messaging.simulation;
 
 import io.althing.feature.messaging.state.model.Handle;
 
-/// One delivery of a message, as the consumer that got it knows it.
+/// One delivery of a message, as the receiving consumer saw it.
 final class Receipt {
     final SentMessage message;
 
-    /// In which the message was delivered.
+    /// The revision in which the message was delivered.
     final long revision;
 
     final int attempt;
     final long receivedMillis;
     final long receivedNanos;
 
-    /// From when on the lease of the consumer can have ended, and the delivery with it.
+    /// The earliest time at which the consumer's lease, and with it the delivery, may have ended.
     final long leaseEndNanos;
 
     Handle handle;
 
-    /// The consumer has given it back, perhaps.
+    /// Whether the consumer has tried to reject the message. The rejection may not have taken
+    /// effect.
     boolean isReturned;
 
     boolean isGivenUp;
 
-    /// It is not delivered again earlier; 0 if unknown.
+    /// The earliest time at which the message may be redelivered; 0 if unknown.
     long retryMillis;
 
-    /// In which it was acknowledged or given up for certain; 0 if it was not.
+    /// The revision in which the message was certainly acknowledged or given up; 0 if there is
+    /// none.
     long endRevision;
 
     boolean isAcknowledged;
 
-    /// An acknowledgement has an unknown outcome.
+    /// Whether the consumer has sent an acknowledgement whose outcome is unknown.
     boolean isMaybeAcknowledged;
 
     Receipt(

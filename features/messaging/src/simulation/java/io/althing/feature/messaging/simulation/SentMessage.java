@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A message as its producer knows it.
+/// A message that was sent, with what its producer knows about the outcome.
 final class SentMessage {
     enum Fate {
         /// The producer has not learned the outcome, or has not decided.
@@ -18,14 +18,14 @@ final class SentMessage {
         NEVER
     }
 
-    /// Unique in the run; the body of the message.
+    /// The body of the message, which is unique in the run.
     final String text;
 
     final int producer;
     final String orderKey;
     final String tag;
 
-    /// 0 for at once.
+    /// The delivery time of a delayed message; 0 for immediate delivery.
     final long deliverAtMillis;
 
     final boolean isPrepared;
@@ -45,7 +45,8 @@ final class SentMessage {
         return new Message("", orderKey, tag, List.of(), Collections.emptySortedMap(), Bytes.utf8(text), 0);
     }
 
-    /// Whether messages of the same producer and order key keep the order in which it sent them.
+    /// Returns whether this message must keep its order among the messages with the same producer
+    /// and order key.
     boolean isInOrder() {
         return !orderKey.isEmpty() && deliverAtMillis == 0 && !isPrepared;
     }
@@ -55,7 +56,9 @@ final class SentMessage {
         return position;
     }
 
-    /// @throws AssertionError if it is at another place too
+    /// Records the position at which the message was found.
+    ///
+    /// @throws AssertionError if it was already found at another position
     void isAt(Position found) {
         Checks.require(
                 position == null || position.equals(found),

@@ -1,5 +1,5 @@
-/// Simulated producers and consumers of messages, and what is checked of the messages that they send and
-/// receive.
+/// Simulates producers and consumers, and checks the delivery guarantees for the messages that they
+/// send and receive.
 @NullMarked
 package io.althing.feature.messaging.simulation;
 

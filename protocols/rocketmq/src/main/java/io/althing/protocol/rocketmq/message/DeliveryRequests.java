@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Handles the requests about messages that a consumer has received: acknowledge them, extend their
-/// invisibility, return them for a retry, or move them to the dead letters.
+/// invisibility, return them for a retry, or turn them into dead letters.
 public final class DeliveryRequests {
     /// The status for an expired receipt handle. The message includes the name of the code, because
     /// applications search for it.

@@ -49,7 +49,7 @@ public final class ClassicProperties {
     /// fit.
     private static final String OMITTED = "althing.omitted-properties";
 
-    /// The maximum size of the encoded properties. Their length field has 15 bits, and some room is
+    /// The maximum size of the encoded properties. Their length field has 15 bits, and some space is
     /// reserved for [#OMITTED].
     private static final int BYTES_MAX = Short.MAX_VALUE - 64;
 

@@ -37,11 +37,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// One call of `Messaging.Commit`: requests to several state machines in one log entry.
+/// Implements `Messaging.Commit`, which publishes messages, changes keys and releases a lock
+/// atomically, in one log entry.
 public final class CommitCall {
     private CommitCall() {}
 
-    /// Returns the commands of a request, for a batch.
+    /// Converts a commit request into the commands of a batch.
     public static List<Command> commands(Member member, MessagingAccess access, Caller caller, CommitRequest request) {
         var commands = new ArrayList<Command>();
         if (request.getKeysCount() > 0) {
@@ -129,7 +130,8 @@ public final class CommitCall {
         };
     }
 
-    /// Returns the error for the result of the command that has refused a batch.
+    /// Converts the result of the command that caused a batch to be refused into the error for the
+    /// client.
     public static RequestException refusal(CommandResult refused) {
         return switch (refused) {
             case CommandResult.Failed(var _, var failure) -> RequestErrors.of(failure);

@@ -29,12 +29,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One call of `Messaging.Consume`. It asks for messages while the client has credit for them, and keeps
-/// none: a slow consumer costs the memory of one response here, which counts against the budget.
+/// Serves one `Messaging.Consume` stream. The client grants credit, which is the number of messages
+/// and bytes that it can accept, and the stream takes messages while credit is left. The stream
+/// buffers no messages, so a slow consumer costs only the memory of one response, which counts
+/// against the response budget.
 ///
-/// Its lock guards the fields that change, and the sending side of the stream.
+/// Thread-safe: the object's lock guards the mutable fields and the sending side of the stream.
 final class ConsumerStream implements StreamObserver<ConsumeRequest> {
-    /// A new request when this one ends costs a log entry.
+    /// How long one request waits for messages. The time is long because each new request costs a
+    /// log entry.
     private static final long WAIT_MILLIS = 600_000;
 
     private static final long EXPIRES_MILLIS = 300_000;
@@ -46,13 +49,14 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     @Limit(of = "requests with acknowledgements of one consumer under way", beyond = "its stream ends")
     private static final int SETTLEMENTS_MAX = 100;
 
-    /// An estimate of the memory of a request with the most handles.
+    /// The estimated memory of a settlement request with the maximum number of handles.
     private static final int SETTLEMENT_BYTES = 64 << 10;
 
-    /// The body of a message that is larger than the credit has been granted, too.
+    /// The maximum size of the messages in one response. A single message is sent even if it is
+    /// larger than the client's remaining credit.
     private static final int BYTES_MAX = 4 << 20;
 
-    /// The size of a response while the budget has no space for larger ones.
+    /// The maximum size of a response while the response budget is too full for larger responses.
     private static final int SMALL_BYTES = 64 << 10;
 
     private final MessagingAccess access;
@@ -72,7 +76,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
 
     @GuardedBy("this")
     private int settlementsUnderWay;
-    /// Those that are not confirmed yet.
+    /// The number of times that the client has withdrawn its credit and has not received a
+    /// confirmation yet.
     @GuardedBy("this")
     private int withdrawals;
 
@@ -91,7 +96,9 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     @GuardedBy("this")
     private boolean isOver;
 
-    /// Ends the request that waits for messages now. Each has its own: it refers to the messages that came.
+    /// Completing this future cancels the request that is currently waiting for messages. Each
+    /// request gets a new future, because the future's callbacks keep the delivered messages in
+    /// memory.
     @GuardedBy("this")
     private CompletableFuture<Void> abandoned = new CompletableFuture<>();
 
@@ -110,7 +117,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         this.ended = ended;
         this.lease = access.consumers().newLease();
         out.setOnCancelHandler(this::end);
-        // An interceptor can end the call, too: when this member has lost its leader.
+        // An interceptor can also end the call, when this member has lost its leader.
         out.setOnCloseHandler(this::end);
         out.setOnReadyHandler(this::ready);
     }
@@ -123,7 +130,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         receive(request);
     }
 
-    /// Returns what ends the request that waits for messages.
+    /// Sets the credit for messages to zero, and returns the future that cancels the waiting
+    /// request.
     private synchronized CompletableFuture<Void> withdrawCredit() {
         messages = 0;
         withdrawals++;
@@ -135,7 +143,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
             return;
         }
         if (first == null || unsettled == null) {
-            // Without a response: one would tell the client that it is served, before the cluster has decided.
+            // Do not respond yet. A response would tell the client that it is being served before the cluster has
+            // accepted its request.
             first = request;
             unsettled = new SettlementBatch(request.getTopic(), request.getGroup());
         }
@@ -143,14 +152,16 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         bytes += Math.max(0, request.getMoreBytes());
         try {
             settle(unsettled, request.getSettleList());
-            // A program that also sends would get its messages only after all that it has sent.
+            // Bypass the connection's write queue. Otherwise a client that also publishes would get its messages
+            // only after all its earlier writes.
             WriteSource.runWithoutConnection(this::ready);
         } catch (IllegalArgumentException | RequestException e) {
             fail(e);
         }
     }
 
-    /// Settlements that arrive while a request is under way wait for its end, and are sent together.
+    /// Adds settlements, such as acknowledgements, to the batch. While a settlement request is in
+    /// flight, further settlements are collected and then sent together.
     @GuardedBy("this")
     private void settle(SettlementBatch batch, List<Settlement> settlements) {
         for (Settlement settlement : settlements) {
@@ -176,8 +187,9 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         }
     }
 
-    /// If it was lost, the messages would be delivered again, and those behind them with the same order keys
-    /// would wait until then. A repeated one has no effect.
+    /// Writes settlements, and retries after temporary failures, which is safe because a repeated
+    /// settlement has no effect. If a settlement were lost, its messages would be redelivered, and
+    /// later messages with the same order keys would wait until then.
     private void send(MessagingOperation[] settlements, int attempt) {
         Background.logFailure(access.send(caller, settlements).whenComplete((_, failure) -> {
             if (failure == null) {
@@ -201,7 +213,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         return isOver;
     }
 
-    /// The client has read what was sent, or has given credit.
+    /// Takes more messages if possible. Called when the client has read the previous response or
+    /// has granted credit.
     private synchronized void ready() {
         if (first != null) {
             take(first);
@@ -253,7 +266,9 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
                 }));
     }
 
-    /// Keeps no reservation: most requests wait for long, and then get a few messages.
+    /// Returns the size to request, which is reduced if the response budget is nearly full.
+    /// Reserves nothing, because most requests wait for a long time and then get only a few
+    /// messages.
     private int withinBudget(int wantedBytes) {
         return unsent.fits(wantedBytes) ? wantedBytes : Math.min(wantedBytes, SMALL_BYTES);
     }
@@ -261,7 +276,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
     private synchronized void taken(ConsumeRequest subscription, @Nullable Delivery delivery) {
         isTaking = false;
         if (isOver) {
-            // The end of the lease gives the messages to others.
+            // The messages go to other consumers when the lease ends.
             return;
         }
         if (delivery != null) {
@@ -283,7 +298,8 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         take(subscription);
     }
 
-    /// Sends an empty response if nothing was sent since the last call.
+    /// Sends an empty response as a sign of life, if no messages were sent since the previous call
+    /// of this method.
     synchronized void sendProgress() {
         if (isIdle && !isOver && first != null) {
             out.onNext(ConsumeResponse.getDefaultInstance());
@@ -309,7 +325,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
         }
     }
 
-    /// Returns whether the stream had not ended before.
+    /// Ends the stream and releases its resources. Returns false if it had already ended.
     private boolean end() {
         CompletableFuture<Void> waiting;
         synchronized (this) {
@@ -317,7 +333,7 @@ final class ConsumerStream implements StreamObserver<ConsumeRequest> {
                 return false;
             }
             isOver = true;
-            // Before the end of the lease, which delivers all unsettled messages again.
+            // Send these before the lease is revoked, because that redelivers all unsettled messages.
             sendUnsettled();
             waiting = abandoned;
         }

@@ -14,7 +14,8 @@ import io.althing.store.data.Limit;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// One call of `Messaging.Fetch`. It changes nothing, so it waits only at this member.
+/// Serves one `Messaging.Fetch` call, which reads the messages of a queue by offset. A fetch
+/// changes nothing, so its wait is local to this member and needs no log entry.
 final class FetchCall {
     private static final int MESSAGES = 500;
 
@@ -26,7 +27,7 @@ final class FetchCall {
     @Limit(of = "messages in one fetch", unit = Limit.Unit.BYTES, beyond = "the response is shorter")
     private static final int BYTES_MAX = 4 << 20;
 
-    /// An estimate of the objects around a message.
+    /// The estimated memory overhead of one message.
     private static final long MESSAGE_BYTES = 256;
 
     private static final int WAIT_MILLIS_MAX = 60_000;
@@ -39,7 +40,7 @@ final class FetchCall {
     private final CallMemory memory = CallMemory.current();
     private final AtomicLong latestBytes = new AtomicLong();
 
-    /// The response if the time is up now.
+    /// The messages found so far, which are returned if the wait times out.
     private volatile List<StoredMessage> latest = List.of();
 
     FetchCall(MessagingAccess access, Caller caller, FetchRequest request, WaitingCall<FetchResponse> call) {
@@ -49,7 +50,9 @@ final class FetchCall {
         this.call = call;
     }
 
-    /// @param isEnough whether the client need not wait for more
+    /// The result of one read of the queue.
+    ///
+    /// @param isEnough whether to respond now instead of waiting for more messages
     private record Found(List<StoredMessage> messages, boolean isEnough) {}
 
     void start() {
@@ -105,7 +108,7 @@ final class FetchCall {
                 .sum();
     }
 
-    /// Whether there is a further message, which does not fit into the response.
+    /// Returns whether the queue has a message after `last`, which means that the response is full.
     private boolean hasMore(MessagingReader reader, StoredMessage last) {
         return reader.hasMessages(
                 request.getTopic(), request.getQueue(), last.position().offset() + 1);

@@ -20,7 +20,8 @@ import io.althing.store.auth.Caller;
 import java.util.List;
 import java.util.Objects;
 
-/// Lists topics and groups of one state, as far as the caller may read them.
+/// Lists the topics and groups in one view of the state, and omits those that the caller may not
+/// read.
 final class MessagingListing {
     private static final int LIMIT = 100;
     private static final int LIMIT_MAX = 1_000;
@@ -106,7 +107,8 @@ final class MessagingListing {
         return access.may(caller, ReadPermission.of(MessagingNames.permissionOfGroup(group)));
     }
 
-    /// A consumer needs only the permission to write its group.
+    /// Returns whether the caller may read or write a group. Write permission is enough, because a
+    /// consumer has only that.
     private boolean mayUse(String group) {
         return mayRead(group) || access.may(caller, ReadPermission.toWrite(MessagingNames.permissionOfGroup(group)));
     }

@@ -28,9 +28,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Converts messages of the API to operations, and what was read to messages.
+/// Converts the protobuf messages of the native API into operations, and the results of reads into
+/// protobuf messages.
 ///
-/// A message that cannot be converted throws an [IllegalArgumentException].
+/// The methods throw an [IllegalArgumentException] for a request that cannot be converted.
 final class MessagingMessages {
     private static final int PRODUCER_HASH_BYTES = 16;
 
@@ -82,12 +83,13 @@ final class MessagingMessages {
                 .build();
     }
 
-    /// Zero stands for a default.
+    /// Returns `otherwise` if the value is 0, which in the API means that the field is not set.
     static long orDefault(long value, long otherwise) {
         return value == 0 ? otherwise : value;
     }
 
-    /// Returns how long a consumer keeps its messages. The state machine would shorten a longer time.
+    /// Returns how long a consumer may keep its messages. Rejects more than a day here, because the
+    /// state machine would silently shorten it.
     static long expiresAfterMillis(long wire, long ifZero) {
         if (wire < 0 || wire > TimeUnit.DAYS.toMillis(1)) {
             throw new IllegalArgumentException("a consumer can keep a message for 1 ms to a day, not " + wire + " ms");
@@ -95,12 +97,12 @@ final class MessagingMessages {
         return orDefault(wire, ifZero);
     }
 
-    /// Returns the name under which the requests of a producer are remembered. Each user has names of its own, so
-    /// that it cannot make the request of another user look like a repeated one. Nor can it name that of a
-    /// transaction, which has a slash.
+    /// Returns the key under which a producer's requests are deduplicated: a hash of the user and
+    /// the producer's name. One user therefore cannot make another user's request look like a
+    /// repetition. Nor can a client produce the key of a transaction, which contains a slash.
     private static String producer(Caller caller, String name) {
         MessagingNames.checkText("name of a producer", name, MessagingOperation.Publish.PRODUCER_LENGTH_MAX);
-        // A name has no line break.
+        // The separator is unambiguous, because a name cannot contain a line break.
         String scoped = Objects.requireNonNullElse(caller.user(), "") + "\n" + name;
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(scoped.getBytes(StandardCharsets.UTF_8));
@@ -147,7 +149,8 @@ final class MessagingMessages {
                 .build();
     }
 
-    /// Without what only a delivered message has.
+    /// Converts a stored message, without the fields that only a delivery has, such as the handle
+    /// and the attempt.
     static ReceivedMessage.Builder wire(StoredMessage stored) {
         var message = stored.message();
         return ReceivedMessage.newBuilder()

@@ -11,10 +11,11 @@ import io.althing.platform.state.Row;
 import java.util.List;
 import java.util.Objects;
 
-/// Sizes of topics, and what consumer groups have left of them. All members report the same, as far as
-/// they are current.
+/// Reports the sizes of topics and the backlogs of consumer groups as metrics. All members that are
+/// up to date report the same values.
 final class MessagingMetrics implements MetricsSource {
-    /// More would cost the monitoring system more than they tell.
+    /// The maximum numbers of topics and groups that are reported, which limit the number of series
+    /// in the monitoring system.
     private static final int TOPICS_MAX = 200;
 
     private static final int GROUPS_MAX = 500;
@@ -25,7 +26,11 @@ final class MessagingMetrics implements MetricsSource {
         this.access = access;
     }
 
-    /// @param quotaShare how much of the quota is in use; negative without one
+    /// The size of one topic.
+    ///
+    /// @param messages the number of messages that the topic has ever received
+    /// @param quotaShare the fraction of the quota that is in use; negative if the topic has no
+    ///     quota
     private record Size(String topic, long bytes, long messages, double quotaShare) {
         static Size of(MessagingReader reader, Topic topic) {
             var queues = reader.queues(topic);

@@ -62,7 +62,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// althing.v1.Messaging.
+/// Implements the gRPC service `althing.v1.Messaging`.
 public final class MessagingService extends MessagingGrpc.MessagingImplBase implements MetricsSource, AutoCloseable {
     private static final int PROGRESS_SECONDS = 2;
     private static final int MESSAGES = 32;
@@ -97,7 +97,11 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
         UnaryResponses.respond(call, () -> request.apply(caller));
     }
 
-    /// @param operation makes it from the request, and throws an exception if the request is not valid
+    /// Executes the operations of a call that returns only a revision and whether something was
+    /// created.
+    ///
+    /// @param operation builds the operations from the request, and throws if the request is not
+    ///     valid
     private void change(StreamObserver<MessagingChangeResponse> call, Supplier<MessagingOperation[]> operation) {
         respond(
                 call,
@@ -320,7 +324,8 @@ public final class MessagingService extends MessagingGrpc.MessagingImplBase impl
                 .sample(consumers.size());
     }
 
-    /// Ends the streams of consumers before a stop: they continue at another member.
+    /// Ends all consumer streams before the member stops, so that the consumers continue at another
+    /// member.
     public void drain() {
         consumers.forEach(each -> each.fail(RequestErrors.serverStopped()));
     }

@@ -11,8 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Joins the settlements of one consumer into one request. Each operation rewrites the deliveries that it
-/// names, and a delivery has up to 1,000 messages: an operation for each message would cost the square of that.
+/// Merges the settlements of one consumer into one request, with as few operations as possible.
+/// Each operation rewrites the deliveries that it names, and a delivery has up to 1,000 messages.
+/// One operation for each message would therefore take quadratic time.
 ///
 /// Not thread-safe.
 final class SettlementBatch {
@@ -32,14 +33,16 @@ final class SettlementBatch {
         return handlesByKind.isEmpty();
     }
 
-    /// Whether the request stays within its limits with this settlement.
+    /// Returns whether the request stays within its limits if this settlement is added.
     boolean fits(Settlement settlement) {
         return count + settlement.getHandlesCount() <= Take.MESSAGES_MAX
                 && handlesByKind.size() < MessagingRequest.OPERATIONS_MAX;
     }
 
-    /// @throws IllegalArgumentException if the settlement is invalid; the batch is unchanged then
-    /// @throws RequestException likewise, if it has no outcome
+    /// Adds a settlement. If this method throws, the batch is unchanged.
+    ///
+    /// @throws IllegalArgumentException if the settlement is not valid
+    /// @throws RequestException if the settlement has no outcome
     void add(Settlement settlement) {
         var kind = new Kind(MessagingMessages.outcome(settlement), settlement.getDelayMillis());
         var handles = settlement.getHandlesList().stream().map(Handle::parse).toList();

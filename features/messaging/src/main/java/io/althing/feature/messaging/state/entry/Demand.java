@@ -1,6 +1,6 @@
 package io.althing.feature.messaging.state.entry;
 
-/// What a consumer asks for.
+/// The limits that a consumer's request sets for its delivery.
 ///
-/// @param deliveryLease ends the delivery; 0 for none
+/// @param deliveryLease the lease whose end also ends the delivery; 0 for none
 public record Demand(int messagesMax, int bytesMax, long expiresAfterMillis, long deliveryLease) {}

@@ -7,38 +7,38 @@ import io.althing.feature.messaging.state.entry.MessagingTables.Generation;
 import io.althing.feature.messaging.state.entry.MessagingTables.TaskTimer;
 import io.althing.store.module.Workspace;
 
-/// What the state machine does when a timer is due.
+/// A task that the state machine runs when its timer is due.
 public sealed interface DueTask {
-    /// The messages of a delivery were not acknowledged in time.
+    /// Ends a delivery whose messages were not acknowledged in time, or whose lease has ended.
     record EndDelivery(ConsumerKey delivery) implements DueTask {}
 
-    /// A group has messages for consumers that wait.
+    /// Assigns messages to the waiting consumers of one group.
     record ServeGroup(String topic, String group) implements DueTask {}
 
-    /// All groups of a topic have messages for consumers that wait.
+    /// Assigns messages to the waiting consumers of all groups of a topic.
     record ServeTopic(String topic) implements DueTask {}
 
-    /// The groups of a topic that follow this one were not served yet.
+    /// Continues to serve a topic with the groups whose names sort after `group`.
     record ServeLaterGroups(String topic, String group) implements DueTask {}
 
-    /// A queue has messages that are too old.
+    /// Deletes the messages of a queue that are past their retention.
     record DeleteOld(String topic, int queue) implements DueTask {}
 
-    /// A topic was deleted, and its rows are left.
+    /// Deletes the remaining rows of a deleted topic.
     record PurgeTopic(String topic) implements DueTask {}
 
-    /// A group has forgotten what it had of a topic.
+    /// Deletes the retries and blocked messages of a generation that a group has abandoned.
     record PurgeGeneration(Generation generation) implements DueTask {}
 
-    /// A producer was not seen for long.
+    /// Deletes the deduplication records of a producer, unless it was seen recently.
     record ForgetProducer(String producer) implements DueTask {}
 
-    /// A prepared message is too old, or its outcome is.
+    /// Deletes a prepared message, or its outcome, that is too old.
     record ForgetPrepared(String transaction) implements DueTask {}
 
     /// Sets a timer for this task.
     ///
-    /// @param dueMillis since 1970; 0 for at once
+    /// @param dueMillis the due time in milliseconds since 1970; 0 for immediately
     default void runAt(long dueMillis, Workspace keys) {
         TIMERS.add(keys, new TaskTimer(dueMillis, this));
     }

@@ -12,16 +12,19 @@ import io.althing.platform.state.Timer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All that the state machine stores.
+/// Defines all tables of the messaging state machine, with their key and value types.
 public final class MessagingTables {
-    /// @param isDeleted whether its messages still have to be deleted
+    /// A stored topic.
+    ///
+    /// @param isDeleted whether the topic was deleted and its messages are still being removed
     public record TopicEntry(Topic topic, boolean isDeleted) {}
 
     public record QueueKey(String topic, int queue) {}
 
-    /// Says all that the retention needs to know, so that it reads no values.
+    /// The key of a batch of messages. It contains all that the retention needs, so that the
+    /// retention never reads values.
     ///
-    /// @param millis when the messages were stored
+    /// @param millis the time at which the messages were stored
     public record BatchKey(String topic, int queue, long lastOffset, int count, long millis, int sizeBytes) {
         public long firstOffset() {
             return lastOffset - count + 1;
@@ -39,33 +42,42 @@ public final class MessagingTables {
 
     public record TopicOfGroup(String group, String topic) {}
 
-    /// @param id of the delivery that a consumer has, or waits for
+    /// The key of a delivery, or of the request that waits for it.
+    ///
+    /// @param id the id of the delivery
     public record ConsumerKey(String topic, String group, long id) {}
 
-    /// Begins the keys of what a group has to get again or is blocked. A group that forgets all of it
-    /// goes on with another number, because there can be millions of keys to delete.
+    /// The key prefix of a subscription's retries, order keys and blocked messages. To discard them
+    /// all, the subscription switches to a new number, because deleting millions of keys at once
+    /// would take too long.
     public record Generation(String topic, String group, long number) {}
 
     public record RetryKey(Generation generation, long dueMillis, Position position) {}
 
-    /// @param attempts those that count so far
-    /// @param orderKey that the message blocks for its group; empty if none
+    /// A message that is waiting to be delivered again.
+    ///
+    /// @param attempts the number of attempts that the message has used so far
+    /// @param orderKey the order key that the message blocks for its group; empty if none
     public record Retry(int attempts, String orderKey) {}
 
     public record OrderKey(Generation generation, String orderKey) {}
 
     public record BlockedKey(OrderKey behind, Position position) {}
 
-    /// @param dueMillis 0 for at once
+    /// A timer that runs a task.
+    ///
+    /// @param dueMillis the due time in milliseconds since 1970; 0 for immediately
     public record TaskTimer(long dueMillis, DueTask task) implements Timer {}
 
     public record ScheduledKey(long dueMillis, long number) implements Timer {}
 
+    /// A delayed message that is waiting for its delivery time.
+    ///
     /// @param queue the queue that the sender has chosen; null if the cluster chooses
     public record ScheduledMessage(
             String topic, Message message, @Nullable Integer queue) {}
 
-    /// When the sender of a prepared message has to be asked.
+    /// The timer at which the sender of a prepared message must be asked for its decision.
     public record SenderCheck(long dueMillis, String transaction) implements Timer {}
 
     public record RequestKey(String producer, long sequence) {}
@@ -91,7 +103,8 @@ public final class MessagingTables {
                     6, "subscriptions", SubscriptionKey.class, StoredSubscription.class)
             .indexedBy(TOPICS_OF_GROUPS, (key, _) -> List.of(new TopicOfGroup(key.group, key.topic)));
 
-    /// A row is attached to the lease that ends the delivery, if there is one.
+    /// The deliveries that have unacknowledged messages. If a delivery ends with a lease, its row
+    /// is attached to that lease.
     public static final Table<ConsumerKey, StoredDelivery> DELIVERIES =
             Table.of(7, "deliveries", ConsumerKey.class, StoredDelivery.class);
 
@@ -100,7 +113,8 @@ public final class MessagingTables {
 
     public static final Table<RetryKey, Retry> RETRIES = Table.of(9, "retries", RetryKey.class, Retry.class);
 
-    /// The order keys of which one message is not acknowledged.
+    /// The order keys that are blocked, because one message with that key is delivered or awaiting
+    /// a retry.
     public static final Table<OrderKey, Empty> ORDER_KEYS = Table.ofKeys(10, "order keys", OrderKey.class);
 
     public static final Table<BlockedKey, Empty> BLOCKED = Table.ofKeys(11, "blocked", BlockedKey.class);
@@ -120,7 +134,8 @@ public final class MessagingTables {
     public static final Table<String, ProducerWindow> PRODUCERS =
             Table.of(16, "producers", String.class, ProducerWindow.class);
 
-    /// The number of the first message for later that a request has brought.
+    /// The number of the first delayed message of each producer request, which a repetition of the
+    /// request returns.
     public static final Table<RequestKey, Long> SCHEDULED_BY =
             Table.of(17, "scheduled by", RequestKey.class, Long.class);
 
@@ -128,11 +143,13 @@ public final class MessagingTables {
     public static final Table<MemberKey, GroupMember> MEMBERS =
             Table.of(18, "members", MemberKey.class, GroupMember.class);
 
-    /// The consumer that alone may read a queue. A row is attached to a lease that ends the lock.
+    /// The queue locks. Each maps a queue of a group to the only consumer that may read it, and is
+    /// attached to a lease that ends the lock.
     public static final Table<QueueOfGroup, String> QUEUE_LOCKS =
             Table.of(19, "queue locks", QueueOfGroup.class, String.class);
 
-    /// Where an operator has moved a group that has members. A row is attached to the lease of one of them.
+    /// The offset resets that operators have made while a group had connected members. Each row is
+    /// attached to the lease of one of those members.
     public static final Table<QueueOfGroup, Seek> SEEKS = Table.of(20, "seeks", QueueOfGroup.class, Seek.class);
 
     public static final List<Table<?, ?>> ALL = List.of(

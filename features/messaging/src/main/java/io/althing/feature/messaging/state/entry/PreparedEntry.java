@@ -3,15 +3,17 @@ package io.althing.feature.messaging.state.entry;
 import io.althing.feature.messaging.state.model.Message;
 import org.jspecify.annotations.Nullable;
 
-/// A prepared message, or the outcome of one.
+/// The stored state of a transactional message: either the undecided message, or the decision.
 public sealed interface PreparedEntry {
     String topic();
 
     /// Returns the id of the client that has prepared the message; empty if it is not known.
     String sender();
 
-    /// @param checks how often a sender was asked in vain
-    /// @param checkMillis when a sender is asked next
+    /// A prepared message that is not decided yet.
+    ///
+    /// @param checks how many times a sender was asked without a decision
+    /// @param checkMillis the time at which a sender is asked next
     /// @param queue the queue that the sender has chosen; null if the cluster chooses
     record Open(
             String topic,

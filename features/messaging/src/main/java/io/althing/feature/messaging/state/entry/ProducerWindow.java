@@ -5,18 +5,19 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Which requests of a producer were applied. Requests can arrive in another order than they were
-/// sent.
+/// The sequence numbers of a producer's requests that were applied, which is used to detect
+/// repetitions. Requests may arrive out of order.
 ///
-/// @param seenMillis when the last one came
-/// @param floor all requests up to this number were applied, or are too old to know
-/// @param above applied requests above the floor
+/// @param seenMillis the time at which the latest request arrived
+/// @param floor all sequence numbers up to this one were applied, or are too old to know
+/// @param above the applied sequence numbers above the floor
 public record ProducerWindow(long seenMillis, long floor, SortedSet<Long> above) {
     public ProducerWindow {
         above = Collections.unmodifiableSortedSet(above);
     }
 
-    /// How far a request may be behind the latest one.
+    /// The maximum number of sequence numbers that are remembered above the floor. It limits how
+    /// far out of order a request may arrive.
     @Limit(of = "requests of a producer that are remembered", beyond = "an older request is refused")
     public static final int SIZE_MAX = 1_000;
 
@@ -26,11 +27,12 @@ public record ProducerWindow(long seenMillis, long floor, SortedSet<Long> above)
         return sequence <= floor || above.contains(sequence);
     }
 
-    /// @param sequence is not contained
+    /// Returns a window that also contains `sequence`, which this window must not contain yet.
     public ProducerWindow with(long sequence, long nowMillis) {
         var rest = new TreeSet<>(above);
         rest.add(sequence);
-        // A producer that is new here, or that uses other numbers for other members, begins anywhere.
+        // Gaps may never be filled, because a producer can start at any number or skip numbers. So the floor also
+        // rises when the set is full.
         long next = floor;
         while (!rest.isEmpty() && (rest.first() == next + 1 || rest.size() > SIZE_MAX)) {
             next = rest.removeFirst();

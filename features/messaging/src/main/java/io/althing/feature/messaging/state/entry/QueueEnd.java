@@ -1,17 +1,20 @@
 package io.althing.feature.messaging.state.entry;
 
-/// The end of a queue.
+/// The stored summary of a queue: its offsets, its size and its retention timer.
 ///
-/// @param nextOffset of the next message
-/// @param sizeBytes of all messages that are kept
-/// @param timerMillis when the oldest message is looked at to delete it; 0 if the queue was empty then
-/// @param firstOffset of the oldest message; dead letters can have a later one
+/// @param nextOffset the offset that the next message gets
+/// @param sizeBytes the size of all messages that are kept
+/// @param timerMillis the time at which the retention next checks the queue; 0 if the queue was
+///     empty at the last check
+/// @param firstOffset the offset of the oldest message. In a dead-letter topic, the oldest message
+///     can have a later offset
 public record QueueEnd(long nextOffset, long sizeBytes, long timerMillis, long firstOffset) {
     public static final QueueEnd EMPTY = new QueueEnd(0, 0, 0, 0);
 
-    /// Returns this end after the oldest messages were deleted.
+    /// Returns the summary after the oldest messages were deleted.
     ///
-    /// @param lastOffset of the last one of them
+    /// @param lastOffset the offset of the last deleted message
+    /// @param bytes the size of the deleted messages
     public QueueEnd without(long lastOffset, long bytes) {
         return new QueueEnd(nextOffset, sizeBytes - bytes, timerMillis, lastOffset + 1);
     }

@@ -9,7 +9,9 @@ public record StoredDelivery(long expiresMillis, List<Entry> entries) {
         entries = List.copyOf(entries);
     }
 
-    /// @param attempt from 1
-    /// @param orderKey that the message blocks for its group; empty if none
+    /// One unacknowledged message of a delivery.
+    ///
+    /// @param attempt the number of this attempt, starting at 1
+    /// @param orderKey the order key that the message blocks for its group; empty if none
     public record Entry(Position position, int attempt, String orderKey) {}
 }

@@ -2,13 +2,14 @@ package io.althing.feature.messaging.state.entry;
 
 import java.util.List;
 
-/// How far a group has read a topic.
+/// The filter and the progress of one group in one topic.
 ///
 /// @param next the offset of the next new message, by queue
-/// @param usedMillis when a consumer was last seen with this filter, since 1970, to a few seconds; 0 for
-///     never
+/// @param usedMillis when a consumer was last seen with this filter, in milliseconds since 1970 and
+///     accurate to a few seconds; 0 for never
 public record StoredSubscription(String filter, long generation, List<Long> next, long usedMillis) {
-    /// In `next`: a consumer that reads by offset has stored one for other queues only. It counts as 0.
+    /// The value in `next` for a queue in which a consumer that reads by offset has not committed
+    /// an offset yet. It counts as 0.
     public static final long NO_OFFSET = -1;
 
     public StoredSubscription {
@@ -23,7 +24,7 @@ public record StoredSubscription(String filter, long generation, List<Long> next
         return new StoredSubscription(filter, otherGeneration, offsets, usedMillis);
     }
 
-    /// Returns `next` without [#NO_OFFSET].
+    /// Returns `next`, with each [#NO_OFFSET] replaced by 0.
     public List<Long> offsets() {
         return next.stream().map(offset -> Math.max(0, offset)).toList();
     }

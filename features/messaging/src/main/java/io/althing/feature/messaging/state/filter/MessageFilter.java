@@ -8,12 +8,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Selects messages: by tags, such as `paid || cancelled`; by properties, such as
-/// `sql:price > 10 AND region = 'EU'`; all with `*` or an empty text.
+/// A filter that selects messages. Its text has one of three forms:
+///
+/// - a list of tags, such as `paid || cancelled`
+/// - a condition on properties, such as `sql:price > 10 AND region = 'EU'`
+/// - `*` or an empty text, which selects all messages
 public final class MessageFilter implements Predicate<Message> {
     public static final String ALL = "";
 
-    /// Begins a condition in SQL: see [SqlCondition].
+    /// The prefix of a filter that is an SQL condition; see [SqlCondition].
     public static final String SQL = "sql:";
 
     @Limit(of = "filter of a consumer group", unit = Limit.Unit.CHARACTERS)
@@ -23,7 +26,8 @@ public final class MessageFilter implements Predicate<Message> {
 
     private final Predicate<Message> condition;
 
-    /// The tags, or the text of the condition after `||`, which no tag has. Empty for all messages.
+    /// The alternatives that [#covers] compares: the tags, or the text of the condition with the
+    /// prefix `||`, which no tag can have. The set is empty if the filter selects all messages.
     private final Set<String> alternatives;
 
     private MessageFilter(Predicate<Message> condition, Set<String> alternatives) {
@@ -31,13 +35,16 @@ public final class MessageFilter implements Predicate<Message> {
         this.alternatives = alternatives;
     }
 
-    /// @throws IllegalArgumentException that names the part that is wrong
+    /// Parses a filter.
+    ///
+    /// @throws IllegalArgumentException if the text is not valid; the message names the wrong part
     public static MessageFilter parse(String text) {
         return parse(text, WorkBudget.NONE);
     }
 
-    /// Charges the parsing, and each test of a message. A test takes time in proportion to the length of the
-    /// filter, so no message is too expensive for a filter.
+    /// Parses a filter, and charges the budget for the parsing and for each later test of an SQL
+    /// condition. The time of a test is proportional to the length of the filter, so no message can
+    /// make a test too expensive.
     public static MessageFilter parse(String text, WorkBudget budget) {
         if (text.length() > LENGTH_MAX) {
             throw new IllegalArgumentException(
@@ -66,8 +73,8 @@ public final class MessageFilter implements Predicate<Message> {
         return new MessageFilter(message -> tags.contains(message.tag()), tags);
     }
 
-    /// Whether this filter certainly selects all messages that the other one does. Conditions are
-    /// compared by their text.
+    /// Returns whether this filter certainly selects all messages that the other filter selects.
+    /// SQL conditions are compared only by their text.
     public boolean covers(MessageFilter other) {
         return alternatives.isEmpty() || !other.alternatives.isEmpty() && alternatives.containsAll(other.alternatives);
     }

@@ -7,20 +7,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Reads conditions in a part of SQL 92, such as `price > 10 AND region = 'EU'`: comparisons, `BETWEEN`,
-/// `IN` and `IS NULL`, connected with `AND`, `OR`, `NOT` and parentheses.
+/// Parses conditions in a subset of SQL 92, such as `price > 10 AND region = 'EU'`. It supports
+/// comparisons, `BETWEEN`, `IN` and `IS NULL`, combined with `AND`, `OR`, `NOT` and parentheses.
 final class SqlCondition {
-    /// Each level is a call on the thread that applies the log.
+    /// The maximum nesting depth. Each level is a recursive call on the thread that applies the
+    /// log, whose stack must not overflow.
     @Limit(of = "nesting of an SQL filter")
     private static final int DEPTH_MAX = 50;
 
     private static final List<String> KEYWORDS =
             List.of("AND", "OR", "NOT", "BETWEEN", "IN", "IS", "NULL", "TRUE", "FALSE");
 
-    /// What can follow a condition, besides its end.
+    /// The tokens that may follow a complete condition. The empty string stands for the end of the
+    /// text.
     private static final List<String> CONTINUATIONS = List.of("AND", "OR", ")", "");
 
-    /// A condition that was read.
+    /// A parsed condition, which can be evaluated for a message.
     interface Condition {
         Truth test(Message message);
     }
@@ -32,7 +34,9 @@ final class SqlCondition {
         this.tokens = tokens;
     }
 
-    /// @throws IllegalArgumentException that names the part that is wrong
+    /// Parses a condition.
+    ///
+    /// @throws IllegalArgumentException if the text is not valid; the message names the wrong part
     static Condition parse(String text) {
         var parser = new SqlCondition(new SqlTokens(text));
         var condition = parser.or();
@@ -58,7 +62,9 @@ final class SqlCondition {
         return first(parts, Truth.FALSE);
     }
 
-    /// Returns a condition with this value if a part has it. Else it is unknown if a part is.
+    /// Combines conditions with OR if `decisive` is true, and with AND if it is false. The result
+    /// is `decisive` if any part has that value. Otherwise it is unknown if any part is unknown,
+    /// and else the opposite of `decisive`.
     private static Condition first(List<Condition> parts, Truth decisive) {
         return parts.size() == 1
                 ? parts.getFirst()
@@ -124,7 +130,7 @@ final class SqlCondition {
         };
     }
 
-    /// `BETWEEN` or `IN`.
+    /// Parses the `BETWEEN` or `IN` clause that follows an operand.
     private Condition range(SqlOperand left) {
         if (tokens.peek().is("BETWEEN")) {
             var sign = tokens.take();

@@ -6,8 +6,8 @@ import java.math.BigDecimal;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One side of a comparison: a property, or a constant. Properties are texts; they are compared as the
-/// other side is.
+/// One side of a comparison: a message property or a constant. Property values are strings, and are
+/// compared as numbers or booleans if the other side has that type.
 record SqlOperand(Kind kind, String text) {
     enum Kind {
         PROPERTY,
@@ -16,12 +16,13 @@ record SqlOperand(Kind kind, String text) {
         BOOLEAN
     }
 
-    /// RocketMQ's name for the tag.
+    /// The property name under which RocketMQ's filters refer to the tag of a message.
     private static final String TAG = "TAGS";
 
     private static final Pattern NUMBER = Pattern.compile("[+-]?[0-9]{1,40}(\\.[0-9]{1,40})?");
 
-    /// Returns null if the message does not have the property.
+    /// Returns the value of this operand for a message, or null if it is a property that the
+    /// message does not have.
     @Nullable
     String of(Message message) {
         if (kind != Kind.PROPERTY) {
@@ -31,7 +32,7 @@ record SqlOperand(Kind kind, String text) {
         return value == null && text.equals(TAG) && !message.tag().isEmpty() ? message.tag() : value;
     }
 
-    /// Returns null if it is no number.
+    /// Returns the value of this operand as a number, or null if it is missing or not a number.
     private @Nullable BigDecimal number(Message message) {
         String value = of(message);
         return value == null || !NUMBER.matcher(value).matches() ? null : new BigDecimal(value);
@@ -47,20 +48,21 @@ record SqlOperand(Kind kind, String text) {
             return Truth.UNKNOWN;
         }
         boolean isBoolean = kind == Kind.BOOLEAN || other.kind == Kind.BOOLEAN;
-        // Only ASCII letters have the lower case of TRUE or FALSE, and Unicode's rules can take quadratic time.
+        // Use ASCII case folding. It is enough for TRUE and FALSE, and Unicode's rules can take quadratic time.
         return Truth.of(
                 isBoolean
                         ? one.length() == two.length() && AsciiCase.lower(one).equals(AsciiCase.lower(two))
                         : one.equals(two));
     }
 
-    /// What a comparison of two numbers must be.
+    /// A comparison operator, expressed as a test on the result of `compareTo`.
     interface Order {
-        /// @param order negative, 0 or positive
+        /// Returns whether the operator holds for a result of `compareTo`, which is negative, 0 or
+        /// positive.
         boolean fits(int order);
     }
 
-    /// Compares numbers.
+    /// Compares two operands as numbers. The result is unknown if either is not a number.
     Truth compares(SqlOperand other, Message message, Order order) {
         var one = number(message);
         var two = other.number(message);

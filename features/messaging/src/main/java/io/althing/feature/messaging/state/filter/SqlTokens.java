@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The words and signs of a condition in SQL, and a position in them.
+/// Splits an SQL condition into tokens, and tracks the parser's position in them.
 final class SqlTokens {
     enum Kind {
         /// A property or a keyword.
@@ -17,10 +17,13 @@ final class SqlTokens {
         END
     }
 
-    /// @param text of [Kind#TEXT] without its quotes
-    /// @param at position in the condition, from 1
+    /// One token of a condition.
+    ///
+    /// @param text the text of the token; for [Kind#TEXT], without the quotes
+    /// @param at the position in the condition, starting at 1
     record Token(Kind kind, String text, int at) {
-        /// @param keywordOrSign empty for the end
+        /// Returns whether this token is the given keyword or sign. An empty string matches the end
+        /// of the condition.
         boolean is(String keywordOrSign) {
             return kind != Kind.TEXT
                     && kind != Kind.NUMBER
@@ -41,7 +44,8 @@ final class SqlTokens {
     private final List<Token> all = new ArrayList<>();
     private int next;
 
-    /// @throws IllegalArgumentException if something is no word and no sign
+    /// @throws IllegalArgumentException if the condition contains a character that starts no valid
+    ///     token
     SqlTokens(String condition) {
         Matcher matcher = TOKEN.matcher(condition);
         int at = 0;
@@ -81,14 +85,16 @@ final class SqlTokens {
         return peek().kind() == Kind.END ? peek() : all.get(next++);
     }
 
-    /// Takes the next one if it is this one.
+    /// Consumes the next token if it is the given keyword or sign, and returns whether it did.
     boolean skip(String keywordOrSign) {
         boolean isNext = peek().is(keywordOrSign);
         next += isNext ? 1 : 0;
         return isNext;
     }
 
-    /// @throws IllegalArgumentException if the next one is another one
+    /// Consumes the next token, which must be the given keyword or sign.
+    ///
+    /// @throws IllegalArgumentException if the next token is something else
     void expect(String keywordOrSign) {
         if (!skip(keywordOrSign)) {
             throw new IllegalArgumentException("the condition needs " + keywordOrSign + ", not " + peek());

@@ -1,4 +1,5 @@
-/// Which messages a consumer group wants.
+/// Parses and evaluates the filters with which a consumer group selects messages, by tag or by an
+/// SQL condition.
 @NullMarked
 package io.althing.feature.messaging.state.filter;
 

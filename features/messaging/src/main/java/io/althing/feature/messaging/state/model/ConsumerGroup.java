@@ -2,16 +2,16 @@ package io.althing.feature.messaging.state.model;
 
 import io.althing.platform.encoding.Validated;
 
-/// Consumers that share the messages of their topics: each message goes to one of them, and again to
-/// one after a failure.
+/// The settings of a consumer group. Its consumers share the messages of their topics: each message
+/// goes to one consumer, and is redelivered after a failure.
 ///
-/// @param isOrdered whether messages with the same order key are delivered one after the other: the
-///     next one once the last is acknowledged
-/// @param maxAttempts after so many deliveries without acknowledgement a message becomes a dead letter;
-///     at least 1
-/// @param firstDelayMillis until the second delivery of a message that a consumer rejects; each further
+/// @param isOrdered whether messages with the same order key are delivered one at a time, each
+///     after the previous one is acknowledged
+/// @param maxAttempts the number of unacknowledged deliveries after which a message becomes a dead
+///     letter; at least 1
+/// @param firstDelayMillis the delay before the first retry of a rejected message. Each further
 ///     delay is twice as long
-/// @param maxDelayMillis at least the first delay
+/// @param maxDelayMillis the upper limit of the delays; at least `firstDelayMillis`
 public record ConsumerGroup(String name, boolean isOrdered, int maxAttempts, long firstDelayMillis, long maxDelayMillis)
         implements Validated {
     private static final String DEAD_LETTERS = ".dead-letters";
@@ -26,39 +26,46 @@ public record ConsumerGroup(String name, boolean isOrdered, int maxAttempts, lon
         }
     }
 
-    /// @throws IllegalArgumentException if no group can have this name
+    /// Checks the name of a group.
+    ///
+    /// @throws IllegalArgumentException if the name is not valid
     public static void checkName(String name) {
         MessagingNames.check("consumer group", name);
         MessagingNames.check("dead letter topic", deadLetters(name));
     }
 
-    /// Returns a group with defaults for all else.
+    /// Returns a group with the default number of attempts and the default delays.
     public static ConsumerGroup of(String name, boolean isOrdered) {
         return new ConsumerGroup(name, isOrdered, 16, 1_000, 600_000);
     }
 
-    /// Returns a group as the first consumer creates it that reads by offset: with RocketMQ's 16 retries.
+    /// Returns the settings of a group that is created by a consumer that reads by offset. It has
+    /// 16 retries, as in RocketMQ.
     public static ConsumerGroup classic(String name) {
         return new ConsumerGroup(name, false, 17, 1_000, 600_000);
     }
 
-    /// The topic of the messages that consumers have sent back which read by offset. It has one queue, and
-    /// needs only the permission for the group.
+    /// Returns the name of a group's retry topic, which holds the messages that consumers that read
+    /// by offset have sent back. It has one queue, and requires only the permission for the group.
     public static String retries(String group) {
         return "%RETRY%" + group;
     }
 
-    /// The topic of the messages that no consumer of a group could process.
+    /// Returns the name of a group's dead-letter topic, which holds the messages that its consumers
+    /// could not process.
     public static String deadLetters(String group) {
         return group + DEAD_LETTERS;
     }
 
-    /// Whether a topic is for dead letters. Only the cluster sends messages there.
+    /// Returns whether a topic is a dead-letter topic. Only the cluster itself sends messages to
+    /// such a topic.
     public static boolean isDeadLetters(String topic) {
         return topic.endsWith(DEAD_LETTERS);
     }
 
-    /// @param attempts at least 1
+    /// Returns the delay before the next retry of a rejected message.
+    ///
+    /// @param attempts the number of attempts so far; at least 1
     public long delayMillis(int attempts) {
         int doublings = Math.min(30, attempts - 1);
         return firstDelayMillis > maxDelayMillis >> doublings ? maxDelayMillis : firstDelayMillis << doublings;

@@ -2,16 +2,19 @@ package io.althing.feature.messaging.state.model;
 
 import java.util.List;
 
-/// Messages that a consumer has to acknowledge.
+/// A set of messages that were given to one consumer, which must acknowledge them.
 ///
-/// @param expiresMillis since 1970: messages without acknowledgement are delivered again then
-/// @param messages in the order of their queues
+/// @param expiresMillis the time, in milliseconds since 1970, at which unacknowledged messages are
+///     redelivered
+/// @param messages the messages; those of one queue are in the order of that queue
 public record Delivery(long id, long expiresMillis, List<Received> messages) {
     public Delivery {
         messages = List.copyOf(messages);
     }
 
-    /// @param attempt from 1
+    /// One message of a delivery.
+    ///
+    /// @param attempt the number of this delivery attempt, starting at 1
     public record Received(StoredMessage message, int attempt) {}
 
     public Handle handle(Received received) {

@@ -6,13 +6,14 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A connected consumer that reads queues by offset, and shares them with the others of its group.
+/// A connected consumer that reads by offset, and divides the queues with the other consumers of
+/// its group.
 ///
-/// @param address of its connection, as `host:port`
-/// @param language of its client library, such as `JAVA`
-/// @param version of its client library, as that counts it
-/// @param isBroadcasting whether it reads all queues instead of its share
-/// @param filters by topic
+/// @param address the address of its connection, as `host:port`
+/// @param language the language of its client library, such as `JAVA`
+/// @param version the version number that its client library reports
+/// @param isBroadcasting whether it reads all queues instead of only its share
+/// @param filters its filter for each topic
 public record GroupMember(
         String address, String language, int version, boolean isBroadcasting, SortedMap<String, String> filters)
         implements Validated {

@@ -1,13 +1,15 @@
 package io.althing.feature.messaging.state.model;
 
-/// What a consumer group has left of one topic.
+/// The backlog of a consumer group in one topic.
 ///
-/// @param waiting messages that were never delivered, and are still kept
-/// @param delivered deliveries without acknowledgement of all their messages
-/// @param retries messages to be delivered again, or whose turn has come
-/// @param blocked messages behind another one with the same order key
-/// @param consumers requests that wait for messages, and the members of the group that read by offset
-/// @param filter of its consumers
+/// @param waiting the number of stored messages that the group has never received
+/// @param delivered the number of deliveries that still have unacknowledged messages
+/// @param retries the number of messages that await redelivery, or that their order key no longer
+///     blocks
+/// @param blocked the number of messages that wait behind another message with the same order key
+/// @param consumers the number of requests that wait for messages, plus the group's members that
+///     read by offset
+/// @param filter the filter that the group's consumers use
 public record GroupState(
         String topic,
         String group,

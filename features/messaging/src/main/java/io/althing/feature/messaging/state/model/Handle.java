@@ -1,15 +1,17 @@
 package io.althing.feature.messaging.state.model;
 
-/// Names a message of one delivery, for its acknowledgement.
+/// Identifies one message of one delivery. A consumer passes the handle back to acknowledge or
+/// otherwise settle the message.
 ///
-/// @param delivery unique in the cluster
-/// @param expiresMillis since 1970: the message can be delivered again then
+/// @param delivery the id of the delivery, which is unique in the cluster
+/// @param expiresMillis the time, in milliseconds since 1970, from which the message may be
+///     redelivered
 public record Handle(long delivery, Position position, long expiresMillis) {
     private static final int PARTS = 4;
 
-    /// Reads what [#toString] wrote.
+    /// Parses a handle that [#toString] has produced.
     ///
-    /// @throws IllegalArgumentException if it is no handle
+    /// @throws IllegalArgumentException if the text is not a handle
     public static Handle parse(String text) {
         String[] parts = text.split("-", -1);
         if (parts.length != PARTS) {

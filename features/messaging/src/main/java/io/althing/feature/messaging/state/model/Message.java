@@ -10,15 +10,18 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A message as its sender made it.
+/// A message as its sender created it.
 ///
-/// @param id chosen by the sender, to recognise the message; at most 128 characters, may be empty
-/// @param orderKey see [ConsumerGroup#isOrdered]; at most 128 characters, empty for no order
-/// @param tag for filters; at most 128 characters, may be empty
-/// @param keys by which people find it, such as order numbers
-/// @param properties at most 128, together at most 16 KiB
-/// @param body at most [#LARGE_BODY_BYTES_MAX]
-/// @param bornMillis since 1970, by the clock of the sender
+/// @param id an id that the sender chooses to recognise the message; at most 128 characters, may be
+///     empty
+/// @param orderKey the key within which messages are ordered, see [ConsumerGroup#isOrdered]; at
+///     most 128 characters, empty for no order
+/// @param tag a label that filters can select; at most 128 characters, may be empty
+/// @param keys business keys that identify the message for people, such as order numbers
+/// @param properties at most 128 properties. Together with the keys, they have at most 16,384
+///     characters
+/// @param body the content; at most [#LARGE_BODY_BYTES_MAX] bytes
+/// @param bornMillis the creation time in milliseconds since 1970, by the sender's clock
 public record Message(
         String id,
         String orderKey,
@@ -46,13 +49,15 @@ public record Message(
     @Limit(of = "keys of a message")
     public static final int KEYS_MAX = 1_000;
 
-    /// Tags, lengths and the time of a stored message take no more.
+    /// An upper bound for the field tags, the lengths and the timestamp in the encoding of a
+    /// message.
     private static final int OVERHEAD_BYTES = 32;
 
-    /// In a dead letter: the topic that it was sent to.
+    /// The property of a dead letter or retry that names the topic which the message was originally
+    /// sent to.
     public static final String ORIGINAL_TOPIC = "althing.topic";
 
-    /// In a message that a consumer has sent back: how often that has happened.
+    /// The property that counts how many times consumers have sent the message back.
     public static final String RETRIES = "althing.retries";
 
     public Message {
@@ -60,7 +65,8 @@ public record Message(
         properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));
     }
 
-    /// Checks what a sender may send: a dead letter has one property more.
+    /// Checks the limits for a message from a sender. A dead letter may exceed them, because the
+    /// cluster adds a property.
     @Override
     public void validate() {
         MessagingNames.checkText("id of a message", id, TEXT_LENGTH_MAX);
@@ -78,7 +84,9 @@ public record Message(
         }
     }
 
-    /// @throws IllegalArgumentException if the body is larger
+    /// Checks the size of the body.
+    ///
+    /// @throws IllegalArgumentException if the body has more than `bytesMax` bytes
     public void checkBody(int bytesMax) {
         if (body.length() > bytesMax) {
             throw new IllegalArgumentException("the body of a message can have " + bytesMax + " bytes, not "
@@ -97,9 +105,10 @@ public record Message(
         return length;
     }
 
-    /// Returns this message as a dead letter.
+    /// Returns a copy of this message for a dead-letter topic, with the property
+    /// [#ORIGINAL_TOPIC] set.
     ///
-    /// @param topic that it was sent to
+    /// @param topic the topic that the message was originally sent to
     public Message asDeadLetter(String topic) {
         var more = new TreeMap<>(properties);
         more.put(ORIGINAL_TOPIC, topic);

@@ -4,7 +4,8 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.Limit;
 import java.util.regex.Pattern;
 
-/// Names of topics and consumer groups, and the keys that stand for them in permissions.
+/// Validates the names of topics and consumer groups, and maps them to the keys that permissions
+/// refer to.
 public final class MessagingNames {
     @Limit(of = "name of a topic or group", unit = Limit.Unit.CHARACTERS)
     public static final int LENGTH_MAX = 200;
@@ -13,24 +14,28 @@ public final class MessagingNames {
 
     private MessagingNames() {}
 
-    /// Returns the key that callers need permission for: write to send, read to consume.
+    /// Returns the permission key of a topic. Sending requires write permission for it, and
+    /// consuming requires read permission.
     public static Bytes permissionOfTopic(String topic) {
         return Bytes.utf8("topic/" + topic);
     }
 
-    /// Returns the key that callers need write permission for to consume as a group.
+    /// Returns the permission key of a group. Consuming as that group requires write permission for
+    /// it.
     public static Bytes permissionOfGroup(String group) {
         return Bytes.utf8("consumer-group/" + group);
     }
 
-    /// Returns the key that callers need write permission for to create, change and delete a topic.
+    /// Returns the permission key of a topic's settings. Creating, changing and deleting the topic
+    /// require write permission for it.
     public static Bytes permissionOfSettings(String topic) {
         return Bytes.utf8("topic-settings/" + topic);
     }
 
-    /// @param what is named, for the error
-    /// @return the name
-    /// @throws IllegalArgumentException if it cannot be one
+    /// Validates the name of a topic or group, and returns it.
+    ///
+    /// @param what the kind of thing that is named, for the error message
+    /// @throws IllegalArgumentException if the name is not valid
     public static String check(String what, String name) {
         if (!ALLOWED.matcher(name).matches()) {
             throw new IllegalArgumentException("the name of the " + what + " must have 1 to " + LENGTH_MAX
@@ -39,10 +44,9 @@ public final class MessagingNames {
         return name;
     }
 
-    /// For texts that are part of a key, such as order keys: none of their characters is a control
-    /// character.
+    /// Validates a text that becomes part of a stored key, such as an order key, and returns it.
     ///
-    /// @throws IllegalArgumentException if the text cannot be used
+    /// @throws IllegalArgumentException if the text is too long or contains a control character
     public static String checkText(String what, String text, int lengthMax) {
         if (text.length() > lengthMax || text.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("the " + what + " must have at most " + lengthMax

@@ -1,11 +1,12 @@
 package io.althing.feature.messaging.state.model;
 
-/// Where a message is in its topic.
+/// The position of a message in its topic.
 ///
-/// @param queue from 0, or [#DEAD_LETTERS]
-/// @param offset from 0, without gaps in a queue
+/// @param queue the number of the queue, starting at 0, or [#DEAD_LETTERS]
+/// @param offset the number of the message in its queue, starting at 0 and without gaps
 public record Position(int queue, long offset) implements Comparable<Position> {
-    /// In the topic of dead letters of the group that gets the message again.
+    /// The queue number of a replayed dead letter. The offset then refers to a dead-letter topic
+    /// of the receiving group.
     public static final int DEAD_LETTERS = 0xFFFF;
 
     @Override

@@ -1,9 +1,9 @@
 package io.althing.feature.messaging.state.model;
 
-/// A message that is delivered once its sender has committed.
+/// A transactional message that is delivered only after its sender commits it.
 ///
-/// @param id of the transaction
-/// @param checks how often a sender was asked in vain
-/// @param checkMillis since 1970: when a sender is asked next
+/// @param id the id of the transaction
+/// @param checks how many times a sender was asked without a decision
+/// @param checkMillis the time at which a sender is asked next, in milliseconds since 1970
 /// @param sender the id of the client that has prepared the message; empty if it is not known
 public record PreparedMessage(String id, String topic, Message message, int checks, long checkMillis, String sender) {}

@@ -1,6 +1,8 @@
 package io.althing.feature.messaging.state.model;
 
-/// @param firstOffset of the oldest message that is kept
-/// @param nextOffset of the next message
-/// @param sizeBytes of all messages that are kept
+/// The range of offsets and the size of one queue.
+///
+/// @param firstOffset the offset of the oldest message that is kept
+/// @param nextOffset the offset that the next message gets
+/// @param sizeBytes the size of all messages that are kept
 public record QueueState(int queue, long firstOffset, long nextOffset, long sizeBytes) {}

@@ -1,6 +1,7 @@
 package io.althing.feature.messaging.state.model;
 
-/// A message in its topic.
+/// A message that is stored in a topic, with its position.
 ///
-/// @param storedMillis since 1970; does not decrease in a queue
+/// @param storedMillis the time at which it was stored, in milliseconds since 1970. It never
+///     decreases within a queue
 public record StoredMessage(Position position, long storedMillis, Message message) {}

@@ -3,13 +3,18 @@ package io.althing.feature.messaging.state.model;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Limit;
 
-/// A topic as its operator defines it.
+/// The settings of a topic. The retention deletes old messages, whereas the quota refuses new
+/// messages.
 ///
-/// @param queues 1 to 64; cannot be changed. All messages with the same order key are in one queue
-/// @param retentionMillis after which messages are deleted, consumed or not
-/// @param retentionBytes of all queues together; the oldest messages are deleted first
-/// @param quotaMessages senders are refused after which the topic would keep more; 0 for no limit
-/// @param quotaBytes the same for the size; at most `retentionBytes`
+/// @param queues the number of queues, 1 to 64, which cannot be changed. The cluster puts all
+///     messages with the same order key into the same queue
+/// @param retentionMillis the age at which messages are deleted, whether or not they were consumed
+/// @param retentionBytes the size of all queues together above which the oldest messages are
+///     deleted
+/// @param quotaMessages the maximum number of stored messages. A send that would exceed it is
+///     refused; 0 for no limit
+/// @param quotaBytes the maximum size of the stored messages, at most `retentionBytes`. A send that
+///     would exceed it is refused; 0 for no limit
 public record Topic(
         String name,
         TopicType type,
@@ -53,13 +58,14 @@ public record Topic(
         this(name, type, queues, retentionMillis, retentionBytes, 0, 0);
     }
 
-    /// The size above which a queue deletes its oldest messages. With a quota of bytes, a queue may take
-    /// more than its share: senders are refused before the topic is too large.
+    /// Returns the size above which a queue deletes its oldest messages. This is normally an equal
+    /// share of `retentionBytes`. With a byte quota, one queue may use all of it, because senders
+    /// are refused before the topic grows too large.
     public long queueBytesMax() {
         return quotaBytes != 0 ? retentionBytes : Math.max(1, retentionBytes / queues);
     }
 
-    /// Whether senders can send messages of this type.
+    /// Returns whether clients may send messages of this type to the topic.
     public boolean accepts(TopicType ofMessage) {
         return !ConsumerGroup.isDeadLetters(name) && (type == TopicType.ANY || type == ofMessage);
     }
@@ -68,7 +74,7 @@ public record Topic(
         return quotaMessages != 0 || quotaBytes != 0;
     }
 
-    /// Returns a topic with defaults for all else.
+    /// Returns a topic with one queue, the default retention and no quota.
     public static Topic of(String name, TopicType type) {
         return of(name, type, 1);
     }

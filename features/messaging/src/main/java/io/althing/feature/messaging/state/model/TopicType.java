@@ -1,15 +1,15 @@
 package io.althing.feature.messaging.state.model;
 
-/// Which messages a topic accepts.
+/// The type of a topic, which decides which messages it accepts.
 public enum TopicType {
-    /// All.
+    /// Accepts all kinds of messages.
     ANY,
-    /// Messages without order key that are delivered at once.
+    /// Accepts only messages that have no order key and are delivered immediately.
     NORMAL,
-    /// Messages with an order key.
+    /// Accepts only messages with an order key.
     ORDERED,
-    /// Messages with a delivery time.
+    /// Accepts only messages with a delivery time.
     DELAYED,
-    /// Messages that are prepared first.
+    /// Accepts only transactional messages, which are prepared first and committed later.
     TRANSACTIONAL
 }

@@ -1,4 +1,4 @@
-/// What topics, consumer groups and messages consist of. Immutable.
+/// The immutable value types for topics, consumer groups and messages.
 @NullMarked
 package io.althing.feature.messaging.state.model;
 
