@@ -36,8 +36,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// One member and the protocols that it serves, in this process. Ports may be 0: [#clientAddresses]
-/// returns those that were taken.
+/// A running server: one member and the protocols that it serves, in this process.
+///
+/// A configured port may be 0, so that the operating system chooses a free one. [#clientAddresses]
+/// returns the actual addresses.
 public final class AlthingServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(AlthingServer.class.getName());
 
@@ -60,21 +62,22 @@ public final class AlthingServer implements AutoCloseable {
         this.archiver = archiver;
     }
 
-    /// Starts a member and serves its clients.
+    /// Starts a member and opens its client ports. Does not wait until the cluster has a leader.
     ///
-    /// @param fatalErrorHandler called when the member must stop at once
-    /// @throws MemberStartException if the data directory, an address or the configuration does not
-    ///     allow it; the message has a line for each reason, with what to do
+    /// @param fatalErrorHandler is called when the member must stop immediately
+    /// @throws MemberStartException if the data directory, an address or the configuration cannot
+    ///     be used. The message has one line for each problem and says what to do.
     public static AlthingServer start(ServerConfig config, FatalErrorHandler fatalErrorHandler)
             throws MemberStartException {
         return start(config, fatalErrorHandler, real -> real);
     }
 
-    /// Starts a member in an environment that tests have changed: networks that lose messages,
-    /// threads that pause.
+    /// Starts a member in a modified environment. Tests use this method to inject faults, such as a
+    /// network that loses messages or threads that pause.
     ///
-    /// @param change receives the real environment and returns the one to use
-    /// @throws MemberStartException as [#start(ServerConfig, FatalErrorHandler)] does
+    /// @param change receives the real environment and returns the environment that the member uses
+    /// @throws MemberStartException for the same reasons as
+    ///     [#start(ServerConfig, FatalErrorHandler)]
     public static AlthingServer start(
             ServerConfig config, FatalErrorHandler fatalErrorHandler, UnaryOperator<Environment> change)
             throws MemberStartException {
@@ -159,9 +162,12 @@ public final class AlthingServer implements AutoCloseable {
                 config.isPlaintextAllowed());
     }
 
-    /// Waits until the member has applied what was committed when it started: before that, users
-    /// and permissions may be out of date. The text of the log is etcd's: supervisors and test
-    /// frameworks look for it.
+    /// Starts serving the protocols as soon as the member has applied all entries that were
+    /// committed when it started. Until then, its users and permissions may be out of date. Does
+    /// not block.
+    ///
+    /// The log message has the same text as etcd's, because supervisors and test frameworks search
+    /// for it.
     private static void serveWhenReady(Member member, RunningProtocols protocols, ClientListener clients) {
         member.awaitLinearizable(outcome -> {
             switch (outcome) {
@@ -178,7 +184,9 @@ public final class AlthingServer implements AutoCloseable {
         });
     }
 
-    /// Does not check whether the storage can be reached: a member serves without its backup.
+    /// Starts the continuous backup, or returns null if no backup is configured. Does not check
+    /// whether the storage is reachable, because a member must serve clients even if its backup
+    /// fails.
     private static @Nullable Archiver archiver(
             ServerConfig config, @Nullable BackupStorage backupStorage, RunningMember member) {
         BackupOptions backup = config.backup();
@@ -201,7 +209,7 @@ public final class AlthingServer implements AutoCloseable {
         return clients.addresses();
     }
 
-    /// The addresses that serve only metrics and health.
+    /// Returns the addresses that serve only metrics and health checks.
     public List<InetSocketAddress> metricsAddresses() {
         return clients.metricsAddresses();
     }
@@ -211,26 +219,28 @@ public final class AlthingServer implements AutoCloseable {
         return protocols.context();
     }
 
-    /// Returns all kinds of requests that this member serves, and who may send them.
+    /// Returns all routes that this member serves. A route describes a kind of request and who may
+    /// send it.
     public List<DeclaredRoute> routes() {
         return clients.routes();
     }
 
-    /// The addresses of a protocol's own ports; empty if it has none or is off.
+    /// Returns the addresses of a protocol's own ports. The list is empty if the protocol has no
+    /// ports of its own or is disabled.
     public List<InetSocketAddress> protocolAddresses(String protocol) {
         return clients.protocolAddresses(protocol);
     }
 
-    /// Transfers leadership, stops serving, makes what is applied durable, and unlocks the data
-    /// directory.
+    /// Stops the server gracefully. Transfers leadership if this member is the leader, stops
+    /// serving clients, flushes the applied state to disk, and unlocks the data directory.
     @Override
     public void close() {
         transferLeadership();
         stop();
     }
 
-    /// Stops as [#close()] does, but does not transfer leadership: for when all members stop, and
-    /// no successor would be found.
+    /// Stops the server like [#close()], but does not transfer leadership. Use this method when all
+    /// members stop together, so that no other member could become the leader.
     public void stop() {
         protocols.drain();
         clients.close();

@@ -22,17 +22,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Runs a small cluster in one JVM for a short time. A JVM that records this run
-/// (`-XX:AOTCacheOutput`) learns which classes a start and the first requests need, so that new
-/// members do not load them from jars. It also leaves RocksDB's library unpacked for later
-/// starts.
+/// The training run for the JVM's ahead-of-time (AOT) cache, which lets members start faster.
+///
+/// It runs a small cluster in one JVM for a short time. With `-XX:AOTCacheOutput`, the JVM records
+/// the classes that startup and the first requests need, so that later starts do not load them from
+/// jars. The run also unpacks RocksDB's native library for later starts.
 final class AotTraining {
     private static final int MEMBERS = 3;
     private static final Duration READY = Duration.ofSeconds(30);
 
     private AotTraining() {}
 
-    /// @param caches the file for the cache of `ctl`, or nothing for no such cache
+    /// Starts three members, sends them requests, and stops them.
+    ///
+    /// @param caches the path of the AOT cache to write for `ctl`; an empty list if `ctl` gets no
+    ///     cache
     static void run(List<String> caches) throws MemberStartException, UsageException {
         List<AlthingServer> servers = new ArrayList<>();
         try {
@@ -106,7 +110,7 @@ final class AotTraining {
         return ports;
     }
 
-    /// Writes a key over the JSON API, as curl does.
+    /// Writes a key through the JSON API, as a user of curl would.
     private static void callGateway(String address) throws MemberStartException {
         HttpRequest put = HttpRequest.newBuilder(URI.create("http://" + address + "/v3/kv/put"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\",\"value\":\"Yg==\"}"))

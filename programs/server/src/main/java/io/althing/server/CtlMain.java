@@ -8,8 +8,11 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 
-/// The program `ctl.jar`: the commands for a cluster and its data. Its class path has the libraries
-/// of a client, and no others. The launcher runs the commands for files with the server's program.
+/// The entry point of `ctl.jar`, which has the commands that manage a cluster and its data.
+///
+/// The class path of `ctl.jar` contains only client libraries. Commands that work on a member's
+/// files need the server's libraries, so the launcher script runs those commands with the server
+/// program.
 public final class CtlMain {
     private static final String UNIX = "unix";
 
@@ -19,29 +22,31 @@ public final class CtlMain {
         List<String> command = List.of(arguments);
         configureLibraries(mayUseUnixSocket(command, System.getenv()));
         if (!command.isEmpty() && command.getFirst().equals(CtlTraining.COMMAND)) {
-            // The JVM writes its records when it exits.
+            // The JVM writes the AOT cache during a regular exit, so the faster end() cannot be used here.
             System.exit(CtlTraining.run(command.getLast()));
         }
         end(run(command));
     }
 
-    /// Turns off what costs a short process more time than it saves.
+    /// Disables library features whose startup costs more time than they save in a short-lived
+    /// process.
     static void configureLibraries(boolean mayUseUnixSocket) {
-        // Any class is a configuration; this one configures no output.
+        // Logging accepts any class as its configuration. Object configures nothing, so there is no log output.
         System.setProperty("java.util.logging.config.class", Object.class.getName());
-        // To register Netty's events with the JDK's recorder takes a third of the time of a request.
+        // Registering Netty's events with Java Flight Recorder would take a third of the time of a request.
         System.setProperty("io.netty.jfr.enabled", "false");
-        // Pools of buffers are for many requests.
+        // Buffer pools pay off only in a process that sends many requests.
         System.setProperty("io.netty.allocator.type", "unpooled");
         System.setProperty("io.grpc.netty.useCustomAllocator", "false");
         if (!mayUseUnixSocket) {
-            // To load Netty's native library takes a tenth of the time of a request.
+            // Loading Netty's native library would take a tenth of the time of a request.
             System.setProperty("io.netty.transport.noNative", "true");
         }
     }
 
-    /// Only Netty's native library connects gRPC to Unix sockets. An address is in the arguments, the
-    /// environment or a context.
+    /// Returns whether the command might connect to a Unix socket, for which gRPC needs Netty's
+    /// native library. Such an address can come from the arguments, from the environment or from
+    /// the file of saved contexts.
     static boolean mayUseUnixSocket(List<String> arguments, Map<String, String> environment) {
         String known = environment.getOrDefault("ALTHING_ENDPOINTS", "");
         return known.contains(UNIX)
@@ -51,16 +56,19 @@ public final class CtlMain {
 
     static int run(List<String> arguments) {
         Terminal terminal = StandardStreams.terminal();
-        // A reference to the constructor would load the class, which needs the server's libraries.
+        // A lambda, because `ServeFlags::new` would load the class at once, and the class needs the server's
+        // libraries.
         return new Cli(terminal, FileCommands.commands(() -> new ServeFlags(), terminal)).run(arguments);
     }
 
-    /// Ends the process faster than [System#exit], which initialises logging.
+    /// Exits the process with the given exit code. This is faster than [System#exit], which
+    /// initialises logging.
     static void end(int code) {
         try {
             Runtime.getRuntime().addShutdownHook(new Thread());
         } catch (IllegalStateException e) {
-            // After a signal, hooks release what a command holds: this waits for them.
+            // A signal has started the shutdown already. Wait for the shutdown hooks, which release what the
+            // command holds.
             System.exit(code);
         }
         Runtime.getRuntime().halt(code);

@@ -5,8 +5,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Records what `ctl` needs, for a separate ahead-of-time cache: a JVM loads all classes of its
-/// cache when it starts, and `ctl` needs a fifth of a member's.
+/// The training run that records a separate ahead-of-time (AOT) cache for `ctl`. A JVM loads all
+/// classes of its cache at startup, and `ctl` needs only a fifth of the classes that a member
+/// needs.
 final class CtlTraining {
     /// The command of `ctl.jar` that runs the training.
     static final String COMMAND = "train-ctl";
@@ -18,14 +19,17 @@ final class CtlTraining {
             List.of("get", "--prefix", "train/1/", "-o", "json"),
             List.of("lock", "training", "--", "true"),
             List.of("del", "training"),
-            // A long wait uses gRPC's transport, as TLS and streams do.
+            // With a long timeout, ctl uses gRPC's own transport, as it does for TLS and streams. This records
+            // those classes.
             List.of("put", "training", "value", "--timeout", "60"));
 
     private CtlTraining() {}
 
-    /// Lets another JVM with the options of this one run `ctl.jar` and write the cache beside it.
+    /// Runs the training of `ctl.jar` in a child JVM, which has the same options as this JVM and
+    /// writes the cache.
     ///
-    /// @param endpoint of a member that serves meanwhile
+    /// @param cache the path of the cache to write; `ctl.jar` must be in the same directory
+    /// @param endpoint the address of a running member, to which the commands are sent
     static void record(String cache, String endpoint) throws IOException, InterruptedException {
         ProcessHandle.Info self = ProcessHandle.current().info();
         List<String> command = new ArrayList<>();
@@ -39,7 +43,8 @@ final class CtlTraining {
             command.add(each.startsWith("-XX:AOTCacheOutput=") ? "-XX:AOTCacheOutput=" + cache : each);
         }
         String program = Path.of(cache).resolveSibling("ctl.jar").toString();
-        // The launcher sets it too; without it, the cache would have other classes for reflection.
+        // The launcher script sets this property too. Without it, the cache would hold the wrong classes for
+        // reflection.
         command.add("-Djdk.reflect.useNativeAccessorOnly=true");
         command.addAll(List.of("-jar", program, COMMAND, endpoint));
         int exitCode = new ProcessBuilder(command).inheritIO().start().waitFor();
@@ -48,7 +53,8 @@ final class CtlTraining {
         }
     }
 
-    /// Executes the commands in this JVM.
+    /// Runs the training commands in this JVM. Returns 0, or the exit code of the first command
+    /// that fails.
     static int run(String endpoint) {
         for (List<String> each : COMMANDS) {
             List<String> command = new ArrayList<>(each);

@@ -16,9 +16,10 @@ import java.util.Objects;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// The endpoints of a command, its timeout, and its TLS.
+/// The connection options of the commands `status` and `wait-ready`: endpoints, timeout and TLS.
 ///
-/// @param tls for https endpoints, and for those without a scheme if not null
+/// @param tls the TLS settings for all endpoints that do not start with `http://`; null if TLS is
+///     not used
 record EndpointOptions(
         List<String> addresses, Duration timeout, @Nullable CommandTls tls) {
     EndpointOptions {
@@ -89,7 +90,8 @@ record EndpointOptions(
                 : builder.sslContext(tls.context()).build();
     }
 
-    /// Whether a member refused a call because authentication is on and the call had no user.
+    /// Returns whether a member rejected the call because authentication is enabled and the caller
+    /// was not logged in.
     static boolean needsLogin(StatusRuntimeException failure) {
         return Objects.equals(failure.getStatus().getDescription(), RequestErrors.USER_EMPTY);
     }

@@ -9,16 +9,20 @@ import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Enlarges the heap once, when the member first has load.
+/// Enlarges the Java heap once, when the member first comes under load.
 ///
-/// A member starts with a small heap, because even an idle one touches all of its young generation in the end.
-/// Under load, that size doubles the time of collections. The serial collector keeps the young generation at half
-/// of the old one, and enlarges the old one to `MinHeapFreeRatio` in a full collection: so this class requests
-/// one, with a higher ratio, while little is in the heap. Pages become resident only when they are used.
+/// A member starts with a small heap, because even an idle member eventually touches every page of
+/// its young generation. Under load, the small heap doubles the time spent in garbage collection.
+///
+/// The serial collector keeps the young generation at half the size of the old generation. In a
+/// full collection, it enlarges the old generation until `MinHeapFreeRatio` percent are free. This
+/// class therefore raises that ratio and requests a full collection while the heap still holds
+/// little data. The new pages become resident only when they are used.
 final class HeapGrowth {
     private static final long OLD_BYTES = 256L << 20;
     private static final long CHECK_MILLIS = 1_000;
-    /// An idle member collects about once a minute.
+    /// The member counts as busy if it has this many young collections between two checks. An idle
+    /// member has about one a minute.
     private static final int BUSY_COLLECTIONS_PER_CHECK = 3;
 
     private final GarbageCollectorMXBean young;
@@ -31,7 +35,7 @@ final class HeapGrowth {
         this.timers = timers;
     }
 
-    /// Does nothing with another collector.
+    /// Starts watching for load. Does nothing unless the JVM uses the serial collector.
     static void start(ScheduledExecutorService timers) {
         Optional<GarbageCollectorMXBean> young = ManagementFactory.getGarbageCollectorMXBeans().stream()
                 .filter(collector -> collector.getName().equals("Copy"))
@@ -65,15 +69,17 @@ final class HeapGrowth {
         if (usage.getCommitted() > wantedBytes / 2) {
             return;
         }
-        // This collection tells how much is live. If the old generation is full, it leaves objects in the young one,
-        // and the JVM would allocate in the old one from then on: the second collection moves them.
+        // The first collection measures the live data. If the old generation is full, it leaves objects in the
+        // young generation, and the JVM would allocate in the old generation from then on. The second collection,
+        // below, moves those objects.
         System.gc();
         long liveBytes =
                 ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
         long freePercent = Math.clamp(100 - 100 * liveBytes / wantedBytes, 0, 99);
         var options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
         String least = options.getVMOption("MinHeapFreeRatio").getValue();
-        // The least ratio must not exceed the greatest one, which stays: later collections need not shrink the heap.
+        // The minimum ratio must not exceed the maximum. The maximum is not restored, because later collections
+        // need not shrink the heap.
         options.setVMOption("MaxHeapFreeRatio", "100");
         options.setVMOption("MinHeapFreeRatio", Long.toString(freePercent));
         System.gc();

@@ -4,12 +4,14 @@ import io.althing.cli.local.Launcher;
 import io.althing.cli.local.LauncherCommands;
 import java.util.List;
 
-/// The launcher's commands `up`, `down`, `stop` and `start`. They run from `ctl.jar`, which starts
-/// faster than the server's program.
+/// The entry point of the launcher's commands `up`, `down`, `stop` and `start`. They run from
+/// `ctl.jar`, which starts faster than the server program.
 public final class LauncherMain {
     private LauncherMain() {}
 
-    /// @param arguments the command, then its arguments
+    /// Runs one command and exits.
+    ///
+    /// @param arguments the name of the command, followed by its arguments
     public static void main(String[] arguments) {
         CtlMain.configureLibraries(false);
         var commands = new LauncherCommands(Launcher.ofProperties(), StandardStreams.terminal());

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
 
-/// The program `althing`: one member, and a few commands about a cluster.
+/// The entry point of the program `althing`. It runs a member, an agent, or a command such as
+/// `status` or `ctl`.
 public final class Main {
     static final int EXIT_FAILED = 1;
     static final int EXIT_USAGE = 2;
@@ -86,15 +87,17 @@ public final class Main {
         }
     }
 
-    /// Without flags for a connection, `status` shows the cluster of `up`.
+    /// Returns the arguments for `status`. If they contain no connection flags, adds the flags for
+    /// the local cluster that `up` has started.
     private static List<String> withEndpoints(List<String> arguments) throws LauncherException {
         return arguments.stream().anyMatch(each -> each.matches("--(endpoints|cacert|cert|key|insecure-.*)"))
                 ? arguments
                 : new LauncherCommands(Launcher.ofProperties(), StandardStreams.terminal()).statusFlags(arguments);
     }
 
-    /// Commands report errors in one line, without the logs of libraries. To initialise a logger
-    /// takes longer than most commands, and even [System#exit] requests one.
+    /// Disables all logging, so that a command reports an error in one line, without the logs of
+    /// libraries. This also saves time: initialising a logger takes longer than most commands, and
+    /// even [System#exit] requests a logger.
     private static void disableLogging() {
         LogManager.getLogManager().reset();
         System.setProperty("slf4j.internal.verbosity", "ERROR");
@@ -130,7 +133,7 @@ public final class Main {
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(() -> {
             server.close();
             log.log(System.Logger.Level.INFO, "event=stopped name={0}", config.name());
-            // A stop on request is a success, whatever the signal's number.
+            // A requested stop is a success, so exit with 0 instead of a code that depends on the signal.
             Runtime.getRuntime().halt(0);
         }));
         awaitSignal();
@@ -202,7 +205,7 @@ public final class Main {
         }
     }
 
-    /// Ends this process at once after a fatal error, and logs the reason.
+    /// Handles a fatal error: logs the reason and halts this process immediately.
     private record ProcessHalt(Path dataDirectory) implements FatalErrorHandler {
         @Override
         public void halt(String reason, @Nullable Throwable cause) {
@@ -229,7 +232,8 @@ public final class Main {
         }
     }
 
-    /// The first line is etcd's, for scripts that search for it.
+    /// Returns the output of `--version`. The first line has etcd's format, because scripts search
+    /// for it.
     private static String version() {
         return "etcd Version: " + EtcdOptions.DEFAULT.version() + "\nServed by: Althing\nJava Version: "
                 + Runtime.version() + "\nOS/Arch: " + System.getProperty("os.name") + "/"

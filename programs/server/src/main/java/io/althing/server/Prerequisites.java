@@ -28,18 +28,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a member needs besides its data directory: keys and certificates, free addresses, storage
-/// for backups. It is checked before the directory is touched, and everything that is missing is
-/// reported together.
+/// The resources that a member needs besides its data directory: keys and certificates, free
+/// addresses, and storage for backups. They are checked before the data directory is touched, and
+/// all problems are reported together.
 ///
-/// @param tls for clients; null if they are served without TLS
-/// @param backupStorage null for no backups
+/// @param tls the TLS state of the client ports; null if clients are served without TLS
+/// @param backupStorage the storage for backups; null if no backup is configured
 record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStorage) implements AutoCloseable {
     private interface Step<T extends @Nullable Object> {
         T take() throws IOException;
     }
 
-    /// @throws MemberStartException with a line for each thing that is missing
+    /// Checks all prerequisites, and opens the certificates and the backup storage.
+    ///
+    /// @throws MemberStartException if a check fails; the message has one line for each problem
     static Prerequisites of(ServerConfig config) throws MemberStartException {
         List<String> missing = new ArrayList<>();
         BackupOptions backup = config.backup();
@@ -68,8 +70,9 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
         }
     }
 
-    /// Binds all addresses for a moment. Each stays bound until the last is tried, so that an
-    /// address that is given twice is found too.
+    /// Checks that all listen addresses are free, by binding them briefly. Each address stays bound
+    /// until the last one has been tried, so that an address that is configured twice is detected
+    /// too.
     private static void checkAddresses(ServerConfig config, List<String> missing) {
         List<Closeable> open = new ArrayList<>();
         listen("peers", config.listenPeerUrls(), open, missing);
@@ -123,8 +126,8 @@ record Prerequisites(@Nullable ClientTls tls, @Nullable BackupStorage backupStor
         }
     }
 
-    /// Removes the file first that a member leaves behind when it is killed: no process could
-    /// listen there.
+    /// Checks that a Unix socket can be bound. First deletes a stale socket file, which a killed
+    /// member leaves behind and which would prevent the binding.
     private static void listen(UnixDomainSocketAddress address) throws IOException {
         Path file = address.getPath();
         if (Files.exists(file)) {

@@ -9,12 +9,13 @@ import io.althing.server.ctl.FileCommands;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reads the flags of `serve` for commands that work on a member's files.
+/// Parses the flags of `serve` for the `ctl` commands that work on a member's files.
 final class ServeFlags implements FileCommands.ServeFlagParser {
     @Override
     public MemberOptions member(List<String> serveFlags) {
         try {
-            // These commands connect to no member, so URLs with https need no certificate. None is made.
+            // These commands connect to no member. With --peer-auto-tls, https peer URLs are accepted without a
+            // certificate. No certificate is generated.
             ServerConfig config = ServerConfig.of(Stream.concat(Stream.of("--peer-auto-tls"), serveFlags.stream())
                     .toList());
             return ClusterBootstrap.founding(config).options(config);

@@ -23,7 +23,8 @@ final class StandardStreams {
         String.valueOf(line).lines().forEach(each -> System.err.println("althing: " + each));
     }
 
-    /// Keys and values are UTF-8, whatever the locale.
+    /// Returns the terminal of this process. Its output is encoded in UTF-8 regardless of the
+    /// locale, because keys and values are UTF-8.
     static Terminal terminal() {
         return new Terminal(
                 System.in, utf8(FileDescriptor.out), utf8(FileDescriptor.err), System.getenv(), new TerminalInput());
@@ -33,7 +34,8 @@ final class StandardStreams {
         return new PrintStream(new FileOutputStream(stream), true, StandardCharsets.UTF_8);
     }
 
-    /// The console, for input; null if there is none.
+    /// Reads the user's answers from the console. The methods that prompt return null if the
+    /// process has no terminal.
     @SuppressWarnings("SystemConsoleNull") // The console is null if the output is redirected.
     private record TerminalInput() implements Terminal.Input {
         private static final Path STANDARD_ERROR = Path.of("/proc/self/fd/2");
@@ -58,7 +60,8 @@ final class StandardStreams {
             return console != null && console.isTerminal() && isTerminal(STANDARD_ERROR);
         }
 
-        /// Whether a stream is a terminal, where the operating system reports it; elsewhere true.
+        /// Returns whether the stream at this path in `/proc` is a terminal. Returns true if the
+        /// operating system does not provide that information.
         private static boolean isTerminal(Path stream) {
             try {
                 return Files.readSymbolicLink(stream).startsWith("/dev");

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A table of members, each with the status that it reports.
+/// The command `status`. It prints a table with the status that each member reports.
 final class StatusCommand {
     private static final String ROW = "%-22s %-8s %-17s %-9s %6s %12s %12s %10s  %s%n";
     private static final int TIMEOUT_SECONDS = 3;
@@ -28,7 +28,7 @@ final class StatusCommand {
 
     private final EndpointOptions endpointOptions;
 
-    /// `NAME:PASSWORD`; empty for no login.
+    /// The credentials as `NAME:PASSWORD`; empty if the command does not log in.
     private final String login;
 
     StatusCommand(EndpointOptions endpointOptions, String login) {
@@ -36,7 +36,9 @@ final class StatusCommand {
         this.login = login;
     }
 
-    /// @param arguments those of [EndpointOptions], and `--user`
+    /// Parses the arguments of the command.
+    ///
+    /// @param arguments the flags of [EndpointOptions], and optionally `--user`
     static StatusCommand of(List<String> arguments) throws UsageException {
         List<String> others = new ArrayList<>(arguments);
         String login = "";

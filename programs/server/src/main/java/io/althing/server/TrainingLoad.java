@@ -20,7 +20,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Requests of all kinds, so that the cache has their classes.
+/// Sends requests of many kinds during [AotTraining], so that the ahead-of-time cache contains the
+/// classes that they need.
 final class TrainingLoad {
     private static final int USERS = 8;
     private static final int ROUNDS = 20;
@@ -80,7 +81,7 @@ final class TrainingLoad {
                     Bytes.of(before.map(sum -> sum.value().asLong()).orElse(0L) + i));
             return i;
         });
-        // Some wait for each other.
+        // All users take the same locks, so that some of them have to wait.
         try (Grant _ = althing.locks().lock("train/" + i).acquire().await()) {
             kv.count(Keys.prefix(prefix)).await();
         }

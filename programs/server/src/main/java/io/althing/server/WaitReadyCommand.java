@@ -10,7 +10,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Waits until every endpoint serves a linearizable read.
+/// The command `wait-ready`. It waits until every endpoint can serve a linearizable read.
 final class WaitReadyCommand {
     private static final long AGAIN_NANOS = 50_000_000L;
 
@@ -23,7 +23,7 @@ final class WaitReadyCommand {
             try {
                 String why = "";
                 for (String latest = problem(channel); !latest.isEmpty(); latest = problem(channel)) {
-                    // One slow attempt must not hide a reason that says more.
+                    // A timeout must not replace a more informative reason from an earlier attempt.
                     if (why.isEmpty() || !latest.equals(Status.Code.DEADLINE_EXCEEDED.name())) {
                         why = latest;
                     }
@@ -39,7 +39,8 @@ final class WaitReadyCommand {
         }
     }
 
-    /// Returns why no read is served, or an empty text.
+    /// Tries a linearizable read. Returns the reason why it failed, or an empty string if the
+    /// member is ready.
     private static String problem(ManagedChannel channel) {
         try {
             RangeRequest request = RangeRequest.newBuilder()
@@ -50,7 +51,8 @@ final class WaitReadyCommand {
                     .range(request);
             return "";
         } catch (StatusRuntimeException e) {
-            // A member checks permissions only after it has confirmed that its state is current.
+            // A missing login also means ready: a member checks permissions only after it has confirmed that its
+            // state is current.
             if (EndpointOptions.needsLogin(e)) {
                 return "";
             }

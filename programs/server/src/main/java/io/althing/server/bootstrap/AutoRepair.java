@@ -16,19 +16,20 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 
-/// Replaces a member that has damaged files: the other members accept a new member in its place,
-/// which starts empty and receives a snapshot.
+/// Replaces a member whose files are damaged. The other members accept a new member in its place.
+/// The new member starts with an empty data directory and receives a snapshot.
 public final class AutoRepair {
     private static final System.Logger LOG = System.getLogger(AutoRepair.class.getName());
     private static final Duration ASK_MAX = Duration.ofSeconds(30);
 
     private AutoRepair() {}
 
-    /// Moves the damaged files to a separate directory.
+    /// Asks the other members to replace this member, and then moves the damaged files to a
+    /// separate directory.
     ///
-    /// @return the identity of the new member, which has the data directory from now on
-    /// @throws MemberStartException if the other members refuse or cannot be reached; nothing is
-    ///     changed then
+    /// @return the identity of the new member, which uses the data directory from now on
+    /// @throws MemberStartException if automatic repair is disabled, or if the other members refuse
+    ///     or cannot be reached. The files are not changed in these cases.
     public static ClusterBootstrap run(ServerConfig config, CorruptDataException damage) throws MemberStartException {
         if (!config.isAutoRepair()) {
             throw damage;

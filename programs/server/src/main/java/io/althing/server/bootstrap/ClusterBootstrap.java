@@ -19,19 +19,24 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster of a member and its identity there. A founding member derives them from its flags, a
-/// member that restarts reads them from its data directory, and one that joins gets them from the
-/// others.
+/// The identity with which a member starts: its cluster id, its member id and the initial members.
+///
+/// A founding member, which is one of the initial members of a new cluster, derives the identity
+/// from its flags. A member that restarts reads it from its data directory. A member that joins an
+/// existing cluster gets it from the other members.
 public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo bootstrapInfo) {
-    /// Long enough for busy members.
+    /// How long to wait for another member's response. The timeout is long enough for a busy
+    /// member.
     private static final Duration ASK_MAX = Duration.ofSeconds(5);
 
-    /// As in etcd.
+    /// With `--strict-reconfig-check`, how long a majority must have been connected before the
+    /// membership may change. etcd uses the same time.
     private static final Duration CONNECTED_MIN = Duration.ofSeconds(5);
 
     public static ClusterBootstrap of(ServerConfig config) throws MemberStartException {
         Optional<StoredIdentity> resident = MemberStartup.storedIdentity(config.dataDirectory());
-        // As in etcd: k3s and others name the founding members only once.
+        // Use the stored identity, as etcd does: k3s and other programs pass --initial-cluster only at the first
+        // start.
         if (resident.isPresent() && (config.isJoining() || !config.isClusterNamed())) {
             return of(resident.get());
         }
@@ -74,9 +79,13 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 BootstrapInfo.forNewCluster(founders));
     }
 
-    /// Founding members compute the same identities without communication. But a member with an
-    /// empty directory and the flags of a founding one may start late: it may have run elsewhere
-    /// before, or another member may be expected in its place.
+    /// Asks the other members whether this founding member may use the identity that it has derived
+    /// from its flags. Returns the identity to use, which is unchanged if no other member responds.
+    ///
+    /// Founding members derive the same identities without communication. But a member with an
+    /// empty data directory may be starting long after the cluster was created. If it has run
+    /// before with another directory, the start fails. If the cluster expects a replacement at its
+    /// address, it takes the identity of the replacement.
     private ClusterBootstrap orReplacement(ServerConfig config) throws MemberStartException {
         if (config.initialCluster().size() == 1) {
             return this;
@@ -98,7 +107,8 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
         return expected.get().id().equals(self) ? this : expectedMember(told, expected.get(), asFounder());
     }
 
-    /// Retries, because the other members may not know the new member yet.
+    /// Gets this member's identity from the cluster that it joins. Retries, because the other
+    /// members may not know the new member yet.
     private static ClusterBootstrap joining(ServerConfig config) throws MemberStartException {
         try (InitialPeers initialPeers = InitialPeers.of(config)) {
             return InitialPeers.retry(() -> join(config, initialPeers.introduction(ASK_MAX)));
@@ -127,9 +137,10 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
                 + " that is lost, let a new member take its place: althing ctl member replace " + config.name();
     }
 
-    /// Returns the identity of a member that the others expect.
+    /// Returns the identity of a new member that the cluster has added and is waiting for.
     ///
-    /// @param founder the founding member that its flags describe, if that is another one
+    /// @param founder the founding member that the new member replaces, and whose flags it still
+    ///     has; null if there is none
     static ClusterBootstrap expectedMember(
             ClusterInfo told, ClusterInfo.ListedMember self, BootstrapInfo.@Nullable ReplacedMember founder) {
         List<MemberOptions.InitialMember> initialMembers = told.members().stream()
@@ -138,7 +149,8 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
         return new ClusterBootstrap(told.clusterId(), self.id(), new BootstrapInfo(false, initialMembers, founder));
     }
 
-    /// The founding member that these flags describe.
+    /// Returns this identity as that of a founding member that is replaced. The replacement stores
+    /// it, in order to recognize the unchanged flags at later starts.
     BootstrapInfo.ReplacedMember asFounder() {
         return new BootstrapInfo.ReplacedMember(clusterId, self);
     }

@@ -25,8 +25,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Initial members find each other in another cluster, with the keys that etcd uses: one for their
-/// number, and one for each member. The first that register, up to this number, form the new
+/// Lets the initial members of a new cluster find each other by registering in another, existing
+/// cluster.
+///
+/// The keys are those of etcd's discovery protocol: one key holds the size of the new cluster, and
+/// each member writes one key. If the size is 3, the first three members that register form the new
 /// cluster.
 final class ClusterDiscovery {
     private static final System.Logger LOG = System.getLogger(ClusterDiscovery.class.getName());
@@ -108,7 +111,8 @@ final class ClusterDiscovery {
         return members.stream().anyMatch(each -> each.key().utf8().equals(key));
     }
 
-    /// Each value has the format of `--initial-cluster` for one member.
+    /// Returns the peer URLs by member name. The value of each registered key has the format of
+    /// `--initial-cluster` for one member.
     private static Map<String, List<String>> urls(List<KeyValue> initialMembers) throws MemberStartException {
         Map<String, List<String>> urls = new TreeMap<>();
         for (KeyValue member : initialMembers) {
@@ -132,7 +136,8 @@ final class ClusterDiscovery {
         return urls;
     }
 
-    /// The other cluster may start later, or have no leader for a while.
+    /// Repeats a request until the discovery cluster answers it. That cluster may start later than
+    /// this member, or may have no leader for a while.
     private static <T> T retry(Supplier<Answer<T>> request) {
         while (true) {
             try {

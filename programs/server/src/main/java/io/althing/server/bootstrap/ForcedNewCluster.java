@@ -26,9 +26,11 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 
-/// `--force-new-cluster`: a member whose cluster has lost its majority for good continues as the
-/// only member of a new cluster, with the data on its disk. Revisions increase by a large step and
-/// everything before is marked as compacted, so that no watch or cache misses a change.
+/// Implements `--force-new-cluster`, the recovery from the permanent loss of a majority. The
+/// surviving member continues as the only member of a new cluster, with the data on its disk.
+///
+/// The revision increases by a large step, and all earlier revisions are marked as compacted.
+/// Watches and caches therefore have to reload, and cannot miss a change.
 public final class ForcedNewCluster {
     private static final System.Logger LOG = System.getLogger(ForcedNewCluster.class.getName());
 
@@ -42,8 +44,9 @@ public final class ForcedNewCluster {
         this.storedIdentity = storedIdentity;
     }
 
-    /// Converts the data directory into that of the only member of a new cluster. Does nothing if
-    /// that was done before: the flag may still be set at later starts.
+    /// Converts the data directory so that this member is the only member of a new cluster. Does
+    /// nothing if the directory has been converted before, because the flag may still be set at
+    /// later starts.
     public static void create(ServerConfig config) throws MemberStartException {
         StoredIdentity storedIdentity = MemberStartup.storedIdentity(config.dataDirectory())
                 .orElseThrow(() -> new MemberStartException(
@@ -79,7 +82,8 @@ public final class ForcedNewCluster {
         ClusterBootstrap alone = soleMember(old);
         Path member = making.resolve("member");
         Path journal = config.journalDirectory();
-        // Files cannot be moved to another disk in one step.
+        // Build the new journal on the disk of the old one, because files cannot be moved to another disk
+        // atomically.
         Path madeJournal = journal.startsWith(root)
                 ? member.resolve("journal")
                 : journal.resolveSibling(journal.getFileName() + "-new-cluster");
@@ -106,7 +110,8 @@ public final class ForcedNewCluster {
                 aside);
     }
 
-    /// A new identity, which no member of the old cluster knows.
+    /// Returns the identity of the only member of the new cluster. Both ids are new, so no member
+    /// of the old cluster knows them.
     private ClusterBootstrap soleMember(ClusterBootstrap old) {
         long now = InstantSource.system().instant().getEpochSecond();
         MemberId self = MemberIds.addedMember(

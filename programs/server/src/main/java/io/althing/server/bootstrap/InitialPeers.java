@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Requests to the other members of `--initial-cluster` before this member has joined. The first
-/// response counts.
+/// A client for the other members that `--initial-cluster` lists, used before this member has
+/// joined the cluster. A request returns the first successful response.
 final class InitialPeers implements AutoCloseable {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -36,6 +36,8 @@ final class InitialPeers implements AutoCloseable {
         this.call = new PeerQueryClient(tls);
     }
 
+    /// Creates a client for the members in the configuration.
+    ///
     /// @throws IOException if the files for TLS between members cannot be used
     static InitialPeers of(ServerConfig config) throws IOException {
         TlsOptions options = config.tls().peers();
@@ -50,9 +52,10 @@ final class InitialPeers implements AutoCloseable {
         T make() throws IOException;
     }
 
-    /// Retries for a while: the others may not know this member yet, or be unreachable.
+    /// Repeats an attempt for up to 15 seconds, because the other members may be unreachable or may
+    /// not know this member yet.
     ///
-    /// @throws IOException as the last attempt did
+    /// @throws IOException the failure of the last attempt
     static <T> T retry(Attempt<T> attempt) throws IOException {
         long endNanos = System.nanoTime() + TIMEOUT_NANOS;
         while (true) {
@@ -67,9 +70,11 @@ final class InitialPeers implements AutoCloseable {
         }
     }
 
-    /// Asks all members at once: one whose JVM has just started may need seconds for TLS.
+    /// Requests the cluster id and the member list. Asks all other members in parallel, because a
+    /// member whose JVM has just started may need seconds for the TLS handshake.
     ///
-    /// @throws IOException if no member responds in time; the message has the reason of one of them
+    /// @throws IOException if no member responds in time; the message describes the failure of one
+    ///     member
     ClusterInfo introduction(Duration timeout) throws IOException {
         List<Callable<ClusterInfo>> requests = new ArrayList<>();
         config.initialCluster().forEach((name, urls) -> {
@@ -80,7 +85,7 @@ final class InitialPeers implements AutoCloseable {
         if (requests.isEmpty()) {
             throw noOtherMember();
         }
-        // Not closed: that would wait for a name server that does not respond.
+        // The executor is not closed, because close() would wait for a DNS lookup that hangs.
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {
             return threads.invokeAny(requests);
@@ -94,7 +99,11 @@ final class InitialPeers implements AutoCloseable {
         }
     }
 
-    /// @throws IOException if no member agrees; the message has the reason of the last one
+    /// Asks the other members, one after another, to replace this member with a new one.
+    ///
+    /// @param each the timeout for each member
+    /// @throws IOException if no member agrees; the message describes the failure of the last
+    ///     member
     ClusterInfo readmission(ReplacementRequest question, Duration each) throws IOException {
         return firstResponse(where -> call.ask(where, question, each));
     }

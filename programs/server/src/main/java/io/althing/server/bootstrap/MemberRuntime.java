@@ -27,7 +27,8 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.jspecify.annotations.Nullable;
 
-/// The environment of one member: its threads, disk and network.
+/// Creates and owns the real [Environment] of one member: its threads, disk access and peer
+/// network.
 public final class MemberRuntime implements AutoCloseable {
     private static final int READERS = 2;
 
@@ -107,7 +108,7 @@ public final class MemberRuntime implements AutoCloseable {
         return scheduler;
     }
 
-    /// Adds the length of the queue to the metrics.
+    /// Registers the length of the scheduler's queue as a metric, and returns the scheduler.
     private static SingleThreadScheduler measured(
             String role, SingleThreadScheduler scheduler, NodeMetrics nodeMetrics) {
         nodeMetrics.queue(role, scheduler::waiting);
@@ -118,7 +119,8 @@ public final class MemberRuntime implements AutoCloseable {
         return network;
     }
 
-    /// When the certificates for peers expire; empty without TLS.
+    /// Returns a supplier of the time when the peer certificates expire, under the key `peer`. The
+    /// map is empty without peer TLS.
     public Map<String, Supplier<Instant>> certificates() {
         return tls == null ? Map.of() : Map.of("peer", tls::certificatesEnd);
     }

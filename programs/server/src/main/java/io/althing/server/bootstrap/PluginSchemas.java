@@ -18,19 +18,24 @@ import java.util.ServiceConfigurationError;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// Keeps a jar from misreading what an earlier version of it has stored. The data directory has the schema
-/// of each state machine that is not part of the server; the build checks those that are.
+/// Prevents a plugin jar from misreading the data that an earlier version of the plugin has stored.
+///
+/// The data directory holds a schema file for the state machine of each plugin, and each start
+/// compares the current schema with that file. The built-in state machines are checked by the build
+/// instead.
 public final class PluginSchemas {
     private static final int FIRST_NUMBER = 128;
 
-    /// The schemas that differ from their files.
+    /// The new content of each schema file that is missing or out of date.
     private final Map<Path, List<String>> changed = new TreeMap<>();
 
     private PluginSchemas() {}
 
-    /// Loads the state machines for the first time: the JVM tells only once why a class cannot be initialised.
+    /// Loads the state machines and reports errors in plugins. This must be the first use of the
+    /// state machines, because the JVM reports only once why a class cannot be initialised.
     ///
-    /// @throws MemberStartException if a jar declares something wrong, such as a number that is taken
+    /// @throws MemberStartException if a jar declares an invalid state machine, such as one whose
+    ///     number is already in use
     public static void load(Supplier<StateMachineModules> installed) throws MemberStartException {
         try {
             Objects.requireNonNull(installed.get());
@@ -46,9 +51,11 @@ public final class PluginSchemas {
         }
     }
 
-    /// Compares the schemas with those in a data directory, before its store is opened.
+    /// Compares the plugins' current schemas with the schema files in a data directory. Call this
+    /// method before the store is opened.
     ///
-    /// @throws MemberStartException if a state machine cannot store its records, or cannot read its data
+    /// @throws MemberStartException if a state machine declares records that cannot be stored, or
+    ///     is incompatible with its stored data
     public static PluginSchemas check(StateMachineModules modules, Path directory) throws MemberStartException {
         var schemas = new PluginSchemas();
         for (StateMachineModule module : modules.all()) {
@@ -69,7 +76,7 @@ public final class PluginSchemas {
         } catch (IllegalArgumentException | IOException e) {
             throw new MemberStartException(refusal + e.getMessage(), e);
         }
-        // A jar cannot add a feature level, so what is new in it needs none.
+        // A plugin cannot define a feature level, so additions to its schema do not require one.
         List<String> violations = Schema.violations(stored, 0, current, FeatureLevel.NEWEST);
         if (!violations.isEmpty()) {
             throw new MemberStartException(refusal + violations.getFirst() + "; see \"Change what is stored\" in"
@@ -80,7 +87,8 @@ public final class PluginSchemas {
         }
     }
 
-    /// Writes the schemas into the data directory, which the member must have opened.
+    /// Writes the changed schema files into the data directory. The member must have opened the
+    /// directory already.
     public void store() throws MemberStartException {
         for (var each : changed.entrySet()) {
             Path next = each.getKey().resolveSibling(each.getKey().getFileName() + ".new");

@@ -1,5 +1,5 @@
-/// How a member finds its cluster and its identity at a start, and the threads, disk and network it
-/// runs on.
+/// The first steps of a member's start: determining its cluster id and member id, and creating the
+/// threads, the disk access and the peer network that it runs on.
 @NullMarked
 package io.althing.server.bootstrap;
 

@@ -19,19 +19,20 @@ import java.util.regex.Pattern;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// Reads `--auth-token`: `simple`, or `jwt` with its options.
+/// Parses the value of `--auth-token`, which is either `simple`, or `jwt` followed by options.
 final class AuthTokenParser {
     private static final String FLAG = "--auth-token";
     private static final List<String> OPTIONS = List.of("sign-method", "priv-key", "pub-key", "ttl");
     private static final Duration USUAL_LIFE = Duration.ofMinutes(5);
     private static final Pattern LIFE = Pattern.compile("([1-9]\\d{0,8})(s|m|h)");
 
-    /// RFC 7518 §3.2 requires as many bits as the hash has; this is the least that is safe.
+    /// The shortest HMAC secret that is accepted. RFC 7518 §3.2 requires as many bits as the hash
+    /// has; 32 bytes is the least that is safe.
     private static final int SECRET_BYTES_MIN = 32;
 
     private AuthTokenParser() {}
 
-    /// Returns null for simple tokens.
+    /// Returns the JWT options in the flag's value, or null if the value selects simple tokens.
     static @Nullable JwtOptions jwt(String value) throws UsageException {
         String[] parts = value.split(",", -1);
         if (parts[0].equals("simple")) {
@@ -123,7 +124,7 @@ final class AuthTokenParser {
 
     private static void check(Method method, Key key, String file) throws UsageException {
         boolean isKind = key.getAlgorithm().equals(method.keys);
-        // RFC 7518 §3.4 ties each of these to one curve.
+        // RFC 7518 §3.4 prescribes one elliptic curve for each ES signing method.
         boolean isSize = !(key instanceof ECKey elliptic)
                 || elliptic.getParams().getOrder().bitLength() == curveBits(method);
         if (!isKind || !isSize) {

@@ -9,14 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Where a member keeps backups of its cluster, and how often.
+/// The options for automatic backups: where a member stores the backups of its cluster, how often,
+/// and for how long.
 public record BackupOptions(StorageLocation location, BackupPolicy policy) {
     private static final Pattern DAYS = Pattern.compile("(\\d{1,5})d(.*)");
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
     private static final Duration INTERVAL_MAX = Duration.ofDays(1);
     private static final Duration FULL_INTERVAL_MAX = Duration.ofDays(365);
 
-    /// Returns null for no backups.
+    /// Parses the backup settings. Returns null if no backup is configured or `--backup-to` is
+    /// invalid.
     static @Nullable BackupOptions of(Settings settings, boolean isPlaintextAllowed, ConfigErrors configErrors) {
         if (settings.value(Setting.BACKUP_TO).isEmpty()) {
             for (Setting each : List.of(
@@ -76,7 +78,8 @@ public record BackupOptions(StorageLocation location, BackupPolicy policy) {
         return min;
     }
 
-    /// As other spans of time, and days before them.
+    /// Parses a duration in Go's format that may begin with a number of days, such as `7d` or
+    /// `1d12h`.
     private static Duration parse(String text) {
         Matcher days = DAYS.matcher(text);
         if (!days.matches()) {

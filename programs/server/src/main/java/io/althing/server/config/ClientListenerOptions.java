@@ -3,20 +3,23 @@ package io.althing.server.config;
 import java.time.Duration;
 import java.util.List;
 
-/// Options of the ports for clients, besides their addresses.
+/// The options of the client ports, other than their addresses.
 ///
-/// @param metricsUrls where metrics and health are served, and nothing else
-/// @param hasGateway whether the API is served as JSON too
-/// @param isExtensive whether the time that calls take is measured
-/// @param origins origins whose pages may call the API from a browser; `*` for all
-/// @param hosts host names that HTTP requests may be for; `*` for all, and none for the default of each port
-/// @param callsMax most open calls on one connection
-/// @param rangeBytesMax most memory of one response; 0 for half of `rangesBytesMax`
-/// @param rangesBytesMax most memory of all responses in flight; 0 for a quarter of the heap
-/// @param pingMin a client that pings more often is disconnected
-/// @param pingAfter a silent client is pinged after this time; zero for never
-/// @param pingTimeout a client that does not respond to a ping in this time is disconnected
-/// @param slowAfter a request that takes longer is listed as slow
+/// @param metricsUrls additional URLs that serve only metrics and health checks
+/// @param hasGateway whether the API is also served as JSON
+/// @param isExtensive whether the metrics include latency histograms of gRPC calls
+/// @param origins the origins of web pages that may call the API from a browser; `*` allows all
+/// @param hosts the host names that HTTP requests may address; `*` allows all, and an empty list
+///     selects the default of each port
+/// @param callsMax the maximum number of open calls on one connection
+/// @param rangeBytesMax the maximum memory for one response; 0 means half of `rangesBytesMax`
+/// @param rangesBytesMax the maximum memory for all responses in flight; 0 means a quarter of the
+///     heap
+/// @param pingMin the minimum time between a client's pings; a client that pings more often is
+///     disconnected
+/// @param pingAfter the idle time after which the server pings a client; zero disables these pings
+/// @param pingTimeout the time in which a client must respond to a ping, or else it is disconnected
+/// @param slowAfter the duration above which a request is listed as slow
 public record ClientListenerOptions(
         List<String> metricsUrls,
         boolean hasGateway,

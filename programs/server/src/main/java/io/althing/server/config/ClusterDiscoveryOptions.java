@@ -6,16 +6,18 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Another etcd cluster, where the initial members of a new cluster find each other.
+/// The options for discovery: the initial members of a new cluster find each other through another
+/// cluster that serves etcd's API.
 ///
-/// @param token names the new cluster
-/// @param client how to connect
+/// @param endpoints the addresses of that other cluster
+/// @param token the name under which the members of the new cluster register
+/// @param client the TLS and login options for the connection to the other cluster
 public record ClusterDiscoveryOptions(List<String> endpoints, String token, AlthingOptions client) {
     public ClusterDiscoveryOptions {
         endpoints = List.copyOf(endpoints);
     }
 
-    /// Returns null without `--discovery-endpoints`.
+    /// Parses the discovery settings. Returns null if `--discovery-endpoints` is not set.
     static @Nullable ClusterDiscoveryOptions of(Settings settings, List<String> endpoints) throws UsageException {
         String token = settings.value(Setting.DISCOVERY_TOKEN);
         if (endpoints.isEmpty() != token.isEmpty()) {
@@ -39,11 +41,11 @@ public record ClusterDiscoveryOptions(List<String> endpoints, String token, Alth
             throw new UsageException("--discovery-cert and --discovery-key belong together: give both");
         }
         Tls tls = authorities.isEmpty() ? Tls.system() : Tls.trusting(Path.of(authorities));
-        // Connects at its first call: the other cluster may start later than this member.
+        // Connect only at the first call, because the discovery cluster may start later than this member.
         AlthingOptions options = AlthingOptions.defaults()
                 .lazily()
                 .tls(certificate.isEmpty() ? tls : tls.withCertificate(Path.of(certificate), Path.of(key)));
-        // As etcd: NAME:PASSWORD, unless the password has its own flag.
+        // As in etcd, the user may be given as NAME:PASSWORD. --discovery-password takes precedence.
         String[] user = settings.value(Setting.DISCOVERY_USER).split(":", 2);
         String password = settings.value(Setting.DISCOVERY_PASSWORD);
         return user[0].isEmpty()

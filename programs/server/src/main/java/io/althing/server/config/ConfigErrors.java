@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Errors in the settings of a member, collected so that an operator sees all of them at once.
 final class ConfigErrors {
-    /// Reads one setting, or a few that belong together.
+    /// Parses one setting, or a few settings that belong together.
     interface Parser<T extends @Nullable Object> {
         T read() throws UsageException;
     }
@@ -24,7 +24,8 @@ final class ConfigErrors {
         return all.size();
     }
 
-    /// Returns the value, or `otherwise` and adds the error.
+    /// Runs the parser and returns its result. If the parser fails, records the error and returns
+    /// `otherwise`.
     <T extends @Nullable Object> T parseOr(T otherwise, Parser<T> parser) {
         try {
             return parser.read();
@@ -34,21 +35,26 @@ final class ConfigErrors {
         }
     }
 
-    /// Returns the value, or null and adds the error.
+    /// Runs the parser and returns its result. If the parser fails, records the error and returns
+    /// null.
     <T> @Nullable T parseOrNull(Parser<@Nullable T> parser) {
         return this.<@Nullable T>parseOr(null, parser);
     }
 
-    /// @throws UsageException with a line for each finding, if there are any
+    /// Throws the recorded errors, if there are any.
+    ///
+    /// @throws UsageException with one line for each error
     void throwIfAny() throws UsageException {
         if (!all.isEmpty()) {
             throw new UsageException(String.join("\n", all));
         }
     }
 
-    /// Parses the values of a setting, and leaves out those that are not valid.
+    /// Parses the values of a list setting. An invalid value is recorded as an error and omitted
+    /// from the result.
     ///
-    /// @param parser throws an [IllegalArgumentException] that says what is wrong
+    /// @param parser parses one value, or throws an [IllegalArgumentException] that says what is
+    ///     wrong
     <T> List<T> parseEach(Setting setting, List<String> values, Function<String, T> parser) {
         var parsed = new ArrayList<T>();
         for (String value : values) {

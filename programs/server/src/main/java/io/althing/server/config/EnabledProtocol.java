@@ -13,15 +13,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A protocol that is on, and its checked settings.
+/// A protocol that is enabled on this member, with its validated settings.
 public record EnabledProtocol(ProtocolModule module, ProtocolSettings settings) {
     private static final String ALL = "all";
     private static final String WITHOUT = "-";
 
-    /// Returns the built-in protocols and those that `--protocols` names, ordered by name. `all,-NAME` means
-    /// all others.
+    /// Returns the built-in protocols and the protocols that `--protocols` enables, ordered by
+    /// name. The value `all,-NAME` enables all protocols except NAME.
     ///
-    /// @param portOffset added to each port that a protocol listens on by default
+    /// @param portOffset the number that is added to each default port of a protocol
     static List<EnabledProtocol> of(
             Settings settings, List<String> names, int portOffset, ServerTlsOptions tls, ConfigErrors configErrors) {
         checkNames(names, configErrors);
@@ -49,14 +49,15 @@ public record EnabledProtocol(ProtocolModule module, ProtocolSettings settings) 
                 enabled.add(new EnabledProtocol(module, new ProtocolSettings(module.settings(), given)));
             }
         }
-        // A value that is invalid by itself is not compared with other settings.
+        // Check combinations of settings only if each setting is valid by itself.
         if (configErrors.size() == 0 && tls.clients() == null) {
             enabled.forEach(protocol -> protocol.checkUnencrypted(configErrors));
         }
         return enabled;
     }
 
-    /// Returns the default of a setting with other ports; null if it has no URLs to listen on.
+    /// Returns the default value of a setting with `portOffset` added to each port. Returns null if
+    /// the default value contains no listen URLs.
     private static @Nullable String shiftedDefault(ProtocolSetting<?> setting, int portOffset) {
         String urls = listenUrls(setting.parser().parse(setting.defaultValue()))
                 .map(url -> url.toString().replaceFirst("\\d+$", "")
@@ -105,7 +106,7 @@ public record EnabledProtocol(ProtocolModule module, ProtocolSettings settings) 
         return module.name();
     }
 
-    /// Everything that the protocol listens on, besides the client port.
+    /// Returns all URLs that the protocol listens on, not including the shared client port.
     public List<ListenUrl> listenUrls() {
         return module.settings().stream()
                 .flatMap(setting -> listenUrls(settings.get(setting)))

@@ -6,16 +6,20 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Flags of etcd 3.4 to 3.6 that Althing does not have.
+/// The flags of etcd 3.4 to 3.6 that Althing does not implement.
 ///
-/// A flag that tunes etcd's own code is accepted and named in the log, so that a command line
-/// written for etcd starts. A flag for a missing feature, or one that restricts access, is refused:
-/// otherwise an operator would rely on it.
+/// A flag that only tunes etcd's internals is accepted, ignored and named in the log, so that a
+/// command line written for etcd still works. A flag that enables a missing feature or restricts
+/// access is rejected, because an operator would rely on its effect.
 public final class EtcdOnlyFlags {
-    /// @param isSwitch whether it needs no value on a command line
-    /// @param refusal why it is not accepted, and what to do instead; empty if it is accepted
+    /// One flag of etcd.
+    ///
+    /// @param isSwitch whether the flag needs no value on a command line
+    /// @param refusal why the flag is rejected, and what to do instead; empty if the flag is
+    ///     accepted
     public record Flag(String name, boolean isSwitch, String refusal) {
-        /// Whether a value turns the feature off.
+        /// Returns whether this value disables the flag's feature. Such a value is accepted even
+        /// for a flag that is otherwise rejected.
         boolean isIdle(String value) {
             return List.of("", "false", "off", "gone", "not-yet").contains(value);
         }
@@ -39,7 +43,7 @@ public final class EtcdOnlyFlags {
         switches("unsafe-no-fsync", "enable-pprof", "enable-log-rotation", "debug");
         switches("initial-corrupt-check", "compact-hash-check-enabled", "enable-lease-checkpoint");
         switches("enable-lease-checkpoint-persist", "txn-mode-write-with-shared-buffer", "set-member-localaddr");
-        // The v2 API is not served, as in etcd from 3.6 on; the other is always on.
+        // The v2 API is never served, as in etcd 3.6 and later. Pre-vote is always enabled.
         switches("enable-v2", "pre-vote");
         ignored("enable-v2v3");
         switches("stop-grpc-service-on-defrag", "discovery-insecure-transport");

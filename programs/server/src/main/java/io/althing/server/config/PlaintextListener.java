@@ -9,10 +9,10 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// An address off loopback where a member listens without TLS, because its operator gave it as
-/// `http`, `tcp` or `udp`.
+/// An address that other machines can reach and on which the member listens without TLS, because
+/// the operator has configured it with the scheme `http`, `tcp` or `udp`.
 ///
-/// @param side the kind of clients: `client`, `peer`, `metrics`, or the name of a protocol
+/// @param side what the address is for: `client`, `peer`, `metrics`, or the name of a protocol
 public record PlaintextListener(String side, String url) {
     private static final System.Logger LOG = System.getLogger(PlaintextListener.class.getName());
 
@@ -40,8 +40,8 @@ public record PlaintextListener(String side, String url) {
         }
     }
 
-    /// Whether an address is on loopback, or a file. So is a name without an address: the member
-    /// cannot listen there.
+    /// Returns whether the address is a loopback address or a Unix socket. Also returns true for a
+    /// host name that cannot be resolved, because the member cannot listen on it.
     private static boolean isOfThisMachine(SocketAddress address) {
         try {
             return !(NettyChannels.resolve(address) instanceof InetSocketAddress tcp)
@@ -51,7 +51,8 @@ public record PlaintextListener(String side, String url) {
         }
     }
 
-    /// Logs once, at the start, which ports are not encrypted.
+    /// Logs a warning that lists the unencrypted addresses, if there are any. It is called once, at
+    /// startup.
     public static void warn(ServerConfig config) {
         List<String> urls =
                 of(config).stream().map(PlaintextListener::url).distinct().toList();

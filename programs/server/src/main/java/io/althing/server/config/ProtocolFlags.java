@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The flags of all protocol modules, whether their protocols are on or off.
+/// The flags of all installed protocol modules, including the protocols that are disabled.
 public final class ProtocolFlags {
     private static final Map<String, Flag> BY_NAME = new LinkedHashMap<>();
 
@@ -37,7 +37,7 @@ public final class ProtocolFlags {
 
     private ProtocolFlags() {}
 
-    /// In the order of the modules and of their settings.
+    /// Returns all flags, ordered by module and then in the order of each module's settings.
     public static Collection<Flag> all() {
         return Collections.unmodifiableCollection(BY_NAME.values());
     }
@@ -46,7 +46,8 @@ public final class ProtocolFlags {
         return BY_NAME.get(name);
     }
 
-    /// Whether a key of the configuration file holds the settings of a protocol.
+    /// Returns whether a key in the configuration file is the name of a protocol, under which that
+    /// protocol's settings are nested.
     static boolean isSection(String key) {
         return ProtocolModules.installed().stream()
                 .anyMatch(module -> !module.isBuiltIn() && module.name().equals(key));

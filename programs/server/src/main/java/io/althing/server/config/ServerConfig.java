@@ -13,21 +13,24 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The checked configuration of one member.
+/// The validated configuration of one member.
 ///
-/// @param journalDirectory within the data directory, or on another disk
-/// @param initialCluster peer URLs by member name, this member's among them
-/// @param isClusterNamed whether the operator named the founding members
-/// @param discovery where founding members find each other; null if they are named
-/// @param isJoining whether the member joins a cluster that exists
-/// @param isAutoRepair whether a member with damaged files replaces itself by a new one
+/// @param journalDirectory the directory of the journal, either inside the data directory or on
+///     another disk
+/// @param initialCluster the peer URLs of the initial members by member name, including this member
+/// @param isClusterNamed whether the operator has listed the initial members in `--initial-cluster`
+/// @param discovery the cluster through which the initial members find each other; null if
+///     discovery is not used
+/// @param isJoining whether the member joins an existing cluster
+/// @param isAutoRepair whether a member with damaged files replaces itself with a new member
 /// @param isForceNewCluster whether the member continues alone, as a new cluster, with the data on
 ///     its disk
-/// @param isReconfigurationStrict whether members change only while a majority has been connected
-/// @param tracing null for no spans
-/// @param jwt null for simple tokens
-/// @param backup null for none
-/// @param protocols those that are on, ordered by name
+/// @param isReconfigurationStrict whether members may be added and removed only after a majority
+///     has been connected for some seconds
+/// @param tracing the options for distributed tracing; null if tracing is disabled
+/// @param jwt the options for JSON Web Tokens; null if simple tokens are used
+/// @param backup the options for automatic backups; null if none are configured
+/// @param protocols the enabled protocols, ordered by name
 /// @param isPlaintextAllowed whether passwords and data may be sent to other systems without TLS
 public record ServerConfig(
         String name,
@@ -67,7 +70,8 @@ public record ServerConfig(
         @Nullable BackupOptions backup,
         List<EnabledProtocol> protocols,
         boolean isPlaintextAllowed) {
-    /// Returns the host names and origins that HTTP requests to this member may have.
+    /// Returns the rules that say which host names and origins this member accepts in HTTP
+    /// requests.
     public BrowserRules browserRules() {
         var own = Stream.of(listenClientUrls, advertiseClientUrls, advertisePeerUrls, clients.metricsUrls())
                 .flatMap(List::stream);
@@ -80,10 +84,10 @@ public record ServerConfig(
         return new BrowserRules(clients.hosts(), names, clients.origins());
     }
 
-    /// Reads flags of `serve`, and ignores the environment.
+    /// Parses the flags of `serve`, without looking at environment variables.
     ///
-    /// @throws UsageException if flags are unknown or have invalid values; the message has a line
-    ///     for each
+    /// @throws UsageException if flags are unknown or have invalid values; the message has one line
+    ///     for each error
     public static ServerConfig of(List<String> arguments) throws UsageException {
         return ServerConfigParser.parse(Settings.read(arguments, Map.of()));
     }

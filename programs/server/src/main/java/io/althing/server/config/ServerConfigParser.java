@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the settings and makes the configuration.
+/// Validates the raw [Settings] and converts them into a [ServerConfig].
 public final class ServerConfigParser {
     private static final long USUAL_QUOTA_BYTES = 2L << 30;
     private static final long ELECTION_MILLIS_MAX = 50_000;
@@ -29,7 +29,8 @@ public final class ServerConfigParser {
     private static final long RANGE_BYTES_MIN = 16 << 20;
     private static final long SEND_RATE_MIN = 64 << 10;
 
-    /// About a hundred years: longer durations do not fit into nanoseconds.
+    /// The longest retention for automatic compaction, about a hundred years. Much longer durations
+    /// would overflow when converted to nanoseconds.
     private static final long COMPACTION_HOURS_MAX = 1_000_000;
 
     private final Settings settings;
@@ -40,7 +41,9 @@ public final class ServerConfigParser {
         this.configErrors = settings.findings();
     }
 
-    /// @throws UsageException with a line for each error
+    /// Validates the settings and returns the configuration.
+    ///
+    /// @throws UsageException if settings are invalid; the message has one line for each error
     public static ServerConfig parse(Settings settings) throws UsageException {
         return new ServerConfigParser(settings).toConfig();
     }
@@ -58,7 +61,7 @@ public final class ServerConfigParser {
         long heartbeat = number(Setting.HEARTBEAT_INTERVAL, 1, ELECTION_MILLIS_MAX);
         int portOffset = (int) number(Setting.PROTOCOL_PORT_OFFSET, 0, ListenUrl.PORT_MAX);
         long election = number(Setting.ELECTION_TIMEOUT, 1, ELECTION_MILLIS_MAX);
-        // A value that is invalid by itself is not compared with other settings.
+        // Check combinations of settings only if each setting is valid by itself.
         if (configErrors.size() == before) {
             checkMembership(name, advertisePeers, cluster);
             checkElection(heartbeat, election);
@@ -114,15 +117,17 @@ public final class ServerConfigParser {
         return config;
     }
 
-    /// Clients on other machines cannot use a Unix socket.
+    /// Returns the listen URLs to advertise by default. Unix sockets are omitted unless there is no
+    /// other URL, because clients on other machines cannot use them.
     private static List<String> reachable(List<String> listened) {
         List<String> tcp =
                 listened.stream().filter(url -> url.startsWith("http")).toList();
         return tcp.isEmpty() ? listened : tcp;
     }
 
-    /// As in etcd, the data directory itself may be given; the journal is then a directory within
-    /// it.
+    /// Returns the directory of the journal. As in etcd, `--wal-dir` may name the data directory
+    /// itself. In that case, and without the flag, the journal is in a subdirectory of the data
+    /// directory.
     private Path journalDirectory(Path directory) {
         String given = settings.value(Setting.WAL_DIR);
         boolean isApart = !given.isEmpty()
@@ -151,7 +156,8 @@ public final class ServerConfigParser {
         }
     }
 
-    /// The resolved addresses of URLs: one URL may have a name where another has its address.
+    /// Resolves URLs to their addresses, so that a URL with a host name can be compared with a URL
+    /// that has the IP address.
     private static Set<String> addresses(List<String> urls) {
         Set<String> addresses = new TreeSet<>();
         for (String url : urls) {
@@ -170,7 +176,8 @@ public final class ServerConfigParser {
         return choice(Setting.INITIAL_CLUSTER_STATE, "new", "existing").equals("existing");
     }
 
-    /// One of two values.
+    /// Returns the value of a setting, and records an error unless it is one of the two allowed
+    /// values.
     private String choice(Setting setting, String one, String other) {
         String value = settings.value(setting);
         if (!value.equals(one) && !value.equals(other)) {
@@ -202,7 +209,8 @@ public final class ServerConfigParser {
         }
     }
 
-    /// The founding members of `--initial-cluster`; empty without it.
+    /// Parses `--initial-cluster` into peer URLs by member name. The map is empty if the flag is
+    /// not set.
     private Map<String, List<String>> founders() {
         String value = settings.value(Setting.INITIAL_CLUSTER);
         Map<String, List<String>> members = new TreeMap<>();
@@ -227,7 +235,8 @@ public final class ServerConfigParser {
         return members;
     }
 
-    /// As in etcd: 0 for the default quota, less for no quota.
+    /// Parses the storage quota. As in etcd, 0 selects the default quota, and a negative value
+    /// disables the quota.
     private StorageQuota quota() {
         long bytes = number(Setting.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE);
         return new StorageQuota(bytes == 0 ? USUAL_QUOTA_BYTES : bytes, isTrue(Setting.QUOTA_AUTO_CLEAR));
@@ -258,7 +267,8 @@ public final class ServerConfigParser {
                 duration(Setting.WARNING_UNARY_REQUEST_DURATION, Duration.ofMillis(1)));
     }
 
-    /// Below this minimum the largest values could not be read.
+    /// Parses a limit on the memory of responses. A limit below 16 MiB is rejected, because the
+    /// largest values could not be read with it. 0 selects the default.
     private long rangeBytes(Setting setting) {
         long bytes = number(setting, 0, 1L << 40);
         if (bytes > 0 && bytes < RANGE_BYTES_MIN) {
@@ -268,7 +278,8 @@ public final class ServerConfigParser {
         return bytes;
     }
 
-    /// As in etcd: a retention without a unit is in hours, or in revisions.
+    /// Parses the settings for automatic compaction. As in etcd, a retention without a unit means
+    /// hours in periodic mode and revisions in revision mode.
     private CompactionPolicy compaction() {
         String mode = choice(Setting.AUTO_COMPACTION_MODE, "periodic", "revision");
         String retention = settings.value(Setting.AUTO_COMPACTION_RETENTION);
@@ -378,7 +389,8 @@ public final class ServerConfigParser {
                 url, settings.value(Setting.DISTRIBUTED_TRACING_SERVICE_NAME), id.isEmpty() ? name : id, rate);
     }
 
-    /// Names of formats and levels that only etcd has are accepted for their equivalents.
+    /// Parses the logging settings. Formats and levels that only etcd has, such as `console` and
+    /// `panic`, are mapped to their closest equivalents.
     private LogOptions logs() {
         String level = settings.value(Setting.LOG_LEVEL).toLowerCase(Locale.ROOT);
         if (!List.of("debug", "info", "warn", "error", "dpanic", "panic", "fatal")

@@ -9,14 +9,19 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The settings for TLS.
+/// The TLS settings of a member.
 ///
-/// @param isCertificateLogin whether a client's certificate names its user
+/// @param clients the settings for the client ports; null if there is no certificate for them
+/// @param peers the settings for connections between members; null if there is no certificate for
+///     them
+/// @param isCertificateLogin whether a client's certificate logs the client in as the user that it
+///     names
 public record ServerTlsOptions(
         @Nullable TlsOptions clients, @Nullable TlsOptions peers, boolean isCertificateLogin) {
     private static final int YEARS_MAX = 100;
 
-    /// The settings that clients and peers have in common.
+    /// The TLS flags that exist in two versions, one for client connections and one for peer
+    /// connections.
     private enum ListenerFlags {
         CLIENTS(
                 "client",
@@ -66,8 +71,10 @@ public record ServerTlsOptions(
         }
     }
 
-    /// @param configErrors receives settings that contradict each other or lack something for the
-    ///     URLs
+    /// Parses the TLS settings.
+    ///
+    /// @param configErrors receives an error if settings contradict each other, or if an encrypted
+    ///     URL lacks a setting that it needs
     static ServerTlsOptions of(
             Settings settings,
             Path directory,
@@ -94,7 +101,7 @@ public record ServerTlsOptions(
         TlsOptions.KeyFiles own =
                 configErrors.parseOrNull(() -> pair(settings, listenerFlags.certificate, listenerFlags.key));
         TlsOptions.TrustOptions trustOptions = configErrors.parseOrNull(() -> admission(settings, listenerFlags));
-        // A value that is invalid by itself is not compared with other settings.
+        // Check combinations of settings only if each setting is valid by itself.
         return configErrors.size() > before
                 ? null
                 : configErrors.parseOrNull(
@@ -236,7 +243,8 @@ public record ServerTlsOptions(
         }
     }
 
-    /// Go has a second, shorter name for these two.
+    /// Returns the IANA name of a cipher suite. Go, and therefore etcd, also accepts the two
+    /// ChaCha20 suites without their suffix `_SHA256`.
     private static String suite(String name) {
         return name.endsWith("_WITH_CHACHA20_POLY1305") ? name + "_SHA256" : name;
     }

@@ -7,7 +7,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of a member, under etcd's names where etcd has them.
+/// The settings of a member, each with its flag name, default value and help text. A setting that
+/// etcd also has uses etcd's name.
 public enum Setting {
     NAME("name", "default", "name of this member"),
     DATA_DIR("data-dir", "", "directory of its data (default: <name>.etcd)"),
@@ -150,14 +151,16 @@ public enum Setting {
                 .orElse(null);
     }
 
-    /// Returns the flag for a variable without its prefix.
+    /// Converts the name of an environment variable, given without its prefix, to the name of a
+    /// flag. For example, `DATA_DIR` becomes `data-dir`.
     static String flagOf(String variable) {
         return variable.toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// Returns the error for an unknown setting, with the most similar name.
+    /// Returns the error message for an unknown setting. The message suggests the most similar
+    /// known name.
     ///
-    /// @param name what was given, without prefixes
+    /// @param name the unknown name, without prefixes such as `--`
     static String unknown(String what, String given, String name) {
         String flag = flagOf(name);
         if (flag.matches("(dns|seata)[-.]user")) {

@@ -11,13 +11,16 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The values of settings as they were given: by flag, else by environment, else by default; or all
-/// by a file.
+/// The raw values of a member's settings, before they are validated.
+///
+/// A flag takes precedence over an environment variable, which takes precedence over the default.
+/// If a configuration file is given, it replaces all flags and environment variables.
 public final class Settings {
     private static final String ALTHING_PREFIX = "ALTHING_";
     private static final String ETCD_PREFIX = "ETCD_";
 
-    /// Variables with the prefixes that are not settings of a member.
+    /// Environment variables that start with `ALTHING_` or `ETCD_` but are not settings of a
+    /// member.
     private static final List<String> OTHER_VARIABLES = List.of(
             "ALTHING_ENDPOINTS",
             "ALTHING_JAVA_HOME",
@@ -25,10 +28,12 @@ public final class Settings {
             "ALTHING_PLUGINS",
             "ETCD_UNSUPPORTED_ARCH");
 
-    /// Kubernetes sets these in every container for services with such names.
+    /// Matches the variables that Kubernetes sets in every container for each Service, such as
+    /// `ETCD_SERVICE_HOST`. They are not reported as unknown.
     private static final Pattern SERVICE = Pattern.compile("(.*_)?SERVICE_(HOST|PORT(_.*)?)|(.*_)?PORT(_\\d+_.*)?");
 
-    /// Flags that etcd 3.5 had with this prefix have lost it since.
+    /// A prefix that some flags had in etcd 3.5 and have lost since. Flags are accepted with or
+    /// without it.
     private static final String EXPERIMENTAL_PREFIX = "experimental-";
 
     private final EnumMap<Setting, String> given = new EnumMap<>(Setting.class);
@@ -42,9 +47,10 @@ public final class Settings {
         this.configErrors = configErrors;
     }
 
-    /// Unknown settings are among the errors.
+    /// Collects the settings from the flags, the environment and the configuration file. Unknown
+    /// settings are recorded as errors, which [ServerConfigParser] reports.
     ///
-    /// @throws UsageException if there is a file and it cannot be read
+    /// @throws UsageException if a configuration file is given and cannot be read
     public static Settings read(List<String> arguments, Map<String, String> environment) throws UsageException {
         Settings settings = new Settings(new ConfigErrors());
         settings.fromEnvironment(environment);
@@ -59,7 +65,8 @@ public final class Settings {
         return settings;
     }
 
-    /// The errors so far; reading the values adds to them.
+    /// Returns the errors found so far. The code that parses the values adds its errors to the same
+    /// object.
     ConfigErrors findings() {
         return configErrors;
     }
@@ -90,20 +97,20 @@ public final class Settings {
         return given.containsKey(setting);
     }
 
-    /// Flags of etcd that were given and have no effect, by name.
+    /// Returns the flags of etcd that were given but have no effect, as a map from name to value.
     public SortedMap<String, String> ignoredFlags() {
         return Collections.unmodifiableSortedMap(etcdOnly);
     }
 
-    /// Variables with the prefixes that are not settings. Other programs may need them, so the
-    /// member starts and logs them.
+    /// Returns the environment variables that start with `ALTHING_` or `ETCD_` but are not
+    /// settings. Other programs may need them, so the member only logs them and still starts.
     public List<String> unknownVariables() {
         return List.copyOf(unknownVariables);
     }
 
     private void fromEnvironment(Map<String, String> environment) {
-        // Sorted, and etcd's first: the prefix ALTHING_ takes precedence, and messages do not depend on the
-        // order of the environment.
+        // ETCD_ is read first, so that ALTHING_ overrides it. The variables are sorted, so that messages do not
+        // depend on the order of the environment.
         for (String prefix : List.of(ETCD_PREFIX, ALTHING_PREFIX)) {
             for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
                 String name = variable.getKey();
@@ -134,7 +141,7 @@ public final class Settings {
             boolean isLast = i + 1 == arguments.size();
             if (!isKnown(flag)) {
                 configErrors.add(Setting.unknown("flag", "--" + flag, flag));
-                // The next argument is its value, unless it is a flag.
+                // Skip the next argument as the value of the unknown flag, unless it is a flag itself.
                 i += equals >= 0 || isLast || arguments.get(i + 1).startsWith("-") ? 0 : 1;
             } else if (equals >= 0) {
                 set(flag, bare.substring(equals + 1));

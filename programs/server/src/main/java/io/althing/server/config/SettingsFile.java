@@ -11,10 +11,11 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/// Settings in a file of YAML or JSON, under the names of the flags. Nested settings get the names
-/// of their flags: those of protocols, under the name of the protocol, and those that etcd nests
-/// (`client-transport-security`, `peer-transport-security`, `discovery-config`). Lists are joined
-/// by commas.
+/// Reads a configuration file in YAML or JSON, whose keys are the names of flags.
+///
+/// Nested keys are converted to flag names. Settings may be nested under the name of a protocol,
+/// and under the sections that etcd uses, such as `client-transport-security`,
+/// `peer-transport-security` and `discovery-config`. A list becomes a comma-separated value.
 final class SettingsFile {
     private static final long BYTES_MAX = 1 << 20;
     private static final int ALIASES_MAX = 10;
@@ -53,7 +54,9 @@ final class SettingsFile {
         throw new UsageException("config file " + file + " must hold settings as `name: value`");
     }
 
-    /// @param file its name in error messages
+    /// Parses the text of a configuration file into flags and their values.
+    ///
+    /// @param file the name of the file, which is used only in error messages
     static Map<String, String> parse(String file, String text) throws UsageException {
         Map<String, String> values = new LinkedHashMap<>();
         for (Map.Entry<?, ?> entry : entries(file, text).entrySet()) {
@@ -86,7 +89,8 @@ final class SettingsFile {
         };
     }
 
-    /// etcd nests these settings further: in `client`, and there in `secure` and `auth`.
+    /// Adds the settings of etcd's section `discovery-config` to `values`, including those in its
+    /// subsections `client`, `secure` and `auth`.
     private static void discovery(String file, Map<?, ?> entries, Map<String, String> values) throws UsageException {
         for (Map.Entry<?, ?> entry : entries.entrySet()) {
             String key = String.valueOf(entry.getKey());
@@ -102,7 +106,7 @@ final class SettingsFile {
             throws UsageException {
         boolean isPeer = section.startsWith("peer");
         for (Map.Entry<?, ?> entry : section(file, section, nested).entrySet()) {
-            // Samples of etcd's configuration spell out defaults.
+            // Ignore default values, which etcd's sample configuration files list explicitly.
             if (Boolean.FALSE.equals(entry.getValue()) || "".equals(entry.getValue())) {
                 continue;
             }
@@ -110,7 +114,8 @@ final class SettingsFile {
         }
     }
 
-    /// Returns the flag for a nested key.
+    /// Returns the name of the flag for a key in `client-transport-security` or
+    /// `peer-transport-security`.
     private static String flag(boolean isPeer, String key) {
         String flag = switch (key) {
             case "allowed-cn", "allowed-cns" -> isPeer ? "cert-allowed-cn" : "client-cert-allowed-cn";

@@ -1,6 +1,7 @@
 package io.althing.server.config;
 
-/// Invalid arguments or settings. The message has a line for each, with what to do.
+/// Thrown if arguments or settings are invalid. The message has one line for each error and says
+/// what to do.
 public final class UsageException extends Exception {
     private static final long serialVersionUID = 1L;
 

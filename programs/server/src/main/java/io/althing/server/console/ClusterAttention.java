@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// Runs the checks of `ctl doctor` on what the members report to this one, for `/ui/attention`.
-/// Methods block; call them on virtual threads.
+/// Serves `/ui/attention` for the console: runs the checks of `ctl doctor` on the status and
+/// metrics that this member collects from all members. The methods block, so call them on virtual
+/// threads.
 final class ClusterAttention {
     private static final Duration FRESH = Duration.ofSeconds(2);
 
@@ -33,7 +34,10 @@ final class ClusterAttention {
         this.clock = clock;
     }
 
-    /// @param showsNames whether the caller may see all metrics: see [MetricsAccess]
+    /// Returns the findings as JSON. A result is reused for two seconds.
+    ///
+    /// @param showsNames whether the caller may see all metrics, or only the public ones; see
+    ///     [MetricsAccess]
     String findings(boolean showsNames) {
         return (showsNames ? complete : withoutNames).get();
     }
@@ -101,7 +105,7 @@ final class ClusterAttention {
                         .toList());
     }
 
-    /// Returns 0 for an empty id.
+    /// Parses the hexadecimal member id in a JSON field. Returns 0 if the field is an empty string.
     private static long id(JsonObject object, String field) {
         return Long.parseUnsignedLong("0" + object.get(field).getAsString(), 16);
     }

@@ -25,21 +25,23 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The status of all members, requested from each of them, with the time of the last response.
-/// Requests are only sent while a console is open.
+/// Collects the status of all members for the console. It requests the status from each member, and
+/// remembers when each member last responded. Requests are sent only on demand, for example while a
+/// console is open.
 ///
-/// Methods block; call them on virtual threads.
+/// The methods block, so call them on virtual threads.
 public final class ClusterOverview implements AutoCloseable {
-    /// A member that does not respond in this time is shown as silent.
+    /// The timeout for a status request. A member that does not respond in this time is shown as
+    /// silent.
     private static final Duration OVERVIEW_TIMEOUT = Duration.ofMillis(800);
 
-    /// For larger responses of all members.
+    /// The timeout for requests to all members that have larger responses, such as metrics.
     private static final Duration ALL_TIMEOUT = Duration.ofSeconds(2);
 
-    /// A request to a single member may take longer.
+    /// The timeout for a request to a single member.
     private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(5);
 
-    /// Consoles share a result for this time.
+    /// How long the collected status is reused for all consoles.
     private static final Duration FRESH = Duration.ofMillis(200);
 
     private static final int REASON_CHARS_MAX = 200;
@@ -54,20 +56,25 @@ public final class ClusterOverview implements AutoCloseable {
 
     private final SharedResult<JsonObject> picture = new SharedResult<>(FRESH, this::collect);
 
-    /// Created by the first request; guarded by this object.
+    /// The client for requests to other members. The first request creates it.
     @GuardedBy("this")
     private @Nullable PeerQueryClient call;
 
-    /// @param answeredMillis when the member last responded, in ms since 1970; 0 for never
-    /// @param silentMillis the time of the first request since then without a response; 0 for none
+    /// When a member last responded, and since when it has been silent. Both times are in
+    /// milliseconds since 1970.
+    ///
+    /// @param answeredMillis the time of the last response; 0 if there has been none
+    /// @param silentMillis the time of the first failed request after that response; 0 if no
+    ///     request has failed since
     private record LastContact(long answeredMillis, long silentMillis) {
         static final LastContact NONE = new LastContact(0, 0);
     }
 
-    /// Also makes this member respond to such requests of others.
+    /// Creates the overview, and registers this member to answer the same requests from other
+    /// members.
     ///
-    /// @param metrics the text of this member's metrics page
-    /// @param activity recent activity of this member, in JSON
+    /// @param metrics supplies the text of this member's metrics page
+    /// @param activity supplies the recent activity of this member as JSON
     public static ClusterOverview of(
             Member member,
             NettyPeerNetwork network,
@@ -101,15 +108,15 @@ public final class ClusterOverview implements AutoCloseable {
         this.clock = clock;
     }
 
-    /// The current status, in JSON. `now` is the time of this call, also if the rest is a shared result: `ctl doctor`
-    /// compares the members' clocks by it.
+    /// Returns the status of all members as JSON. The field `now` is always the time of this call,
+    /// even if the rest is cached, because `ctl doctor` uses it to compare the members' clocks.
     String current() {
         JsonObject copy = picture().deepCopy();
         copy.addProperty("now", clock.millis());
         return copy.toString();
     }
 
-    /// Returns the status of all members, which the caller must not change.
+    /// Returns the status of all members. The object is shared, so the caller must not modify it.
     JsonObject picture() {
         return picture.get();
     }
@@ -122,13 +129,14 @@ public final class ClusterOverview implements AutoCloseable {
         return member.store().auth().isEnabled();
     }
 
-    /// A member that has never started has only an id.
+    /// Returns the name of a member, or its hexadecimal id if it has never started and therefore
+    /// has no name.
     static String nameOf(Member.MemberView view) {
         return view.name().isEmpty() ? Long.toHexString(view.id()) : view.name();
     }
 
-    /// Requests information from all members at once, and returns the responses by the ids of those
-    /// that respond in time.
+    /// Requests information from all members in parallel, and returns the responses by member id.
+    /// Members that do not respond in time are omitted.
     Map<Long, String> fromAll(MemberInfoRequest.Topic topic) {
         Map<Long, String> answers = new ConcurrentHashMap<>();
         forEachAtOnce(member.members(), view -> {
@@ -136,7 +144,7 @@ public final class ClusterOverview implements AutoCloseable {
                 boolean isOwn = view.id() == member.status().memberId();
                 answers.put(view.id(), isOwn ? own.apply(topic) : ask(view.peerUrls(), topic, ALL_TIMEOUT));
             } catch (IOException _) {
-                // The status of the member has the reason.
+                // Ignored here, because the member's entry in the overview already shows why it does not respond.
             }
         });
         return answers;
@@ -149,9 +157,9 @@ public final class ClusterOverview implements AutoCloseable {
         }
     }
 
-    /// Requests information from any member.
+    /// Requests information from one member, which may be this member.
     ///
-    /// @throws IOException if the member does not respond; the message has the reason
+    /// @throws IOException if the member is unknown or does not respond; the message has the reason
     String fromMember(long memberId, MemberInfoRequest.Topic topic) throws IOException {
         if (memberId == member.status().memberId()) {
             return own.apply(topic);
@@ -190,7 +198,7 @@ public final class ClusterOverview implements AutoCloseable {
             out.addProperty("answerMicros", (System.nanoTime() - beganNanos) / 1_000);
             lastContact = new LastContact(clock.millis(), 0);
         } catch (IOException e) {
-            // Netty puts the name of its system call first.
+            // Remove the name of the system call, with which Netty begins the message.
             String reason = String.valueOf(e.getMessage()).replaceFirst("^\\w+\\(\\.\\.\\) failed.*?: ", "");
             out.addProperty(
                     "error", reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) : reason);

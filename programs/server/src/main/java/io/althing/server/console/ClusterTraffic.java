@@ -22,12 +22,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Adds up the traffic of all members, for `/ui/protocols` and `/ui/clients`, which
-/// docs/reference/console.md describes. Methods block; call them on virtual threads.
+/// Adds up the traffic statistics of all members for `/ui/protocols` and `/ui/clients`, which
+/// docs/reference/console.md describes. The methods block, so call them on virtual threads.
 final class ClusterTraffic {
     private static final Duration FRESH = Duration.ofMillis(500);
 
-    /// The rate is the mean of this time.
+    /// The request rate is the average over this many seconds.
     private static final int RATE_SECONDS = 5;
 
     private final Gson gson = new Gson();
@@ -36,13 +36,16 @@ final class ClusterTraffic {
     private final SharedResult<String> protocols = new SharedResult<>(FRESH, this::collectProtocols);
     private final SharedResult<String> clients = new SharedResult<>(FRESH, this::collectClients);
 
-    /// The last report of each member, by id: what a member has served stays in the sums when it
-    /// is killed. Only the thread that computes [#protocols] uses it.
+    /// The last report of each member, by member id. It is kept so that the totals do not drop when
+    /// a member stops responding. Only the thread that computes [#protocols] uses this map.
     private final Map<Long, Received> reports = new HashMap<>();
 
     private record Received(TrafficReport report, long atNanos) {}
 
-    /// @param ageSeconds by how much the recent counts lag behind
+    /// One member's part of the traffic of one protocol.
+    ///
+    /// @param ageSeconds the age of the member's report, by which its per-second counts must be
+    ///     shifted
     private record Share(MemberView member, boolean isSilent, long ageSeconds, Use use) {}
 
     record Port(String member, boolean isSilent, List<String> addresses, int connections) {}
@@ -160,8 +163,8 @@ final class ClusterTraffic {
                 .toList();
     }
 
-    /// Returns addresses that clients can use: a port on all interfaces gets the host that its
-    /// member advertises.
+    /// Returns the addresses at which clients can reach a protocol on a member. A wildcard address
+    /// such as `0.0.0.0` is replaced with the host that the member advertises.
     private static List<String> addresses(MemberView member, List<String> own) {
         if (own.isEmpty()) {
             return member.clientUrls();

@@ -16,9 +16,11 @@ import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// The files of the web console and of the documentation, as the module `console` packs them. Only
-/// names in this class and in the list of the documentation's files lead to a file, never a path
-/// from a request. So the memory for loaded files is limited by their size in the program.
+/// Loads and caches the static files of the web console and the documentation, which the module
+/// `console` packages.
+///
+/// A request can reach only the files that are listed in this class or in the documentation's file
+/// list, never an arbitrary path. The cache is therefore bounded by the total size of those files.
 final class ConsoleAssets {
     private static final String FOLDER = "/io/althing/console/";
     private static final String INDEX = "index.html";
@@ -35,12 +37,14 @@ final class ConsoleAssets {
             "svg", "image/svg+xml",
             "png", "image/png");
 
-    /// A file, ready to be sent.
+    /// A file that is ready to be sent, both uncompressed (`plain`) and compressed with gzip
+    /// (`packed`).
     ///
-    /// @param tag changes with the content
+    /// @param tag the HTTP entity tag, which is a hash of the content
     record Asset(String contentType, String tag, byte[] plain, byte[] packed) {}
 
-    /// Read when the documentation is first requested.
+    /// Holds the list of documentation files. The list is loaded when the documentation is first
+    /// requested.
     private static final class Documentation {
         static final Set<String> FILES = new String(read(DOCS + "files.txt"), StandardCharsets.UTF_8)
                 .lines()
@@ -50,11 +54,11 @@ final class ConsoleAssets {
 
     private final Map<String, CompletableFuture<Asset>> loaded = new ConcurrentHashMap<>();
 
-    /// Loads each file once, on a thread of its own: to compress a large one would delay all clients
-    /// of an event loop.
+    /// Returns a file. Each file is loaded only once, on a separate thread, because compressing a
+    /// large file would delay all clients of an event loop.
     ///
-    /// @param name what follows `/ui/`
-    /// @return null if there is no such file
+    /// @param name the part of the request path after `/ui/`
+    /// @return a future of the file, or null if there is no such file
     @Nullable
     CompletableFuture<Asset> of(String name) {
         String file = name.isEmpty() || name.equals(DOCS) ? name + INDEX : name;

@@ -38,8 +38,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the web console under `/ui`: its files and the documentation without a login, and its
-/// data to users who may read a member's status.
+/// Serves the web console under `/ui`. The static files and the documentation need no login. The
+/// data about the cluster needs a logged-in user if authentication is enabled, and some of the data
+/// needs root.
 public final class ConsoleHandler {
     private static final String ROOT = "/ui";
     private static final String JSON = "application/json";
@@ -50,22 +51,25 @@ public final class ConsoleHandler {
     private static final Pattern MEMBER =
             Pattern.compile("\\s*\\{\\s*\"member\"\\s*:\\s*\"([0-9a-f]{1,16})\"\\s*}\\s*");
 
-    /// A method that needs any user, if authentication is on. Its result decides about requests of
-    /// the console.
+    /// The gateway call that authorizes a console request: the request is allowed if this call
+    /// succeeds with the same token. Any logged-in user may make the call.
     private static final String GATE = "/v3/maintenance/status";
 
     private static final long GATE_SECONDS_MAX = 10;
 
-    /// A method that needs root, if authentication is on.
+    /// The gateway call that authorizes console requests that only root may make if authentication
+    /// is enabled.
     private static final String ROOTS_GATE = "/althing/v1/activity";
 
-    /// No content from other hosts, no inline code, no frames; keys and values are never
-    /// interpreted as HTML.
+    /// The Content Security Policy. It forbids content from other hosts, inline code and frames,
+    /// and prevents keys and values from being interpreted as HTML.
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
             + "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
             + "require-trusted-types-for 'script'; trusted-types 'none'";
 
-    /// @param name the path below the console's root
+    /// A request to the console.
+    ///
+    /// @param name the part of the path after `/ui/`
     private record Request(FullHttpRequest http, ClientConnection client, String name, RouteAccess access) {}
 
     private record Route(String method, String pattern, RouteAccess access, BiConsumer<Exchange, Request> handler)
@@ -78,7 +82,8 @@ public final class ConsoleHandler {
             new Route(RoutePattern.ANY_METHOD, ROOT + "/attention", RouteAccess.USER, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/clients", RouteAccess.ROOT, this::ask),
             new Route(RoutePattern.ANY_METHOD, ROOT + "/activity", RouteAccess.ROOT, this::ask),
-            // Browsers send no token with an upgrade, so the Lab checks that of each message.
+            // Public, because browsers send no token with a WebSocket upgrade. The Lab checks the token of each
+            // message instead.
             new Route(
                     RoutePattern.ANY_METHOD,
                     ROOT + "/" + LAB,
@@ -108,23 +113,23 @@ public final class ConsoleHandler {
         this.attention = new ClusterAttention(clusterOverview, InstantSource.system());
     }
 
-    /// Returns the paths of the console, with who may use them.
+    /// Returns the routes of the console, each with the access that it requires.
     public List<? extends RoutePattern> routes() {
         return router.routes();
     }
 
-    /// Whether a path is the console's.
+    /// Returns whether the path is `/ui` or below it.
     public static boolean isConsolePath(String path) {
         return path.equals(ROOT) || path.startsWith(ROOT + "/");
     }
 
-    /// Upgrades the connection to a WebSocket if the path and the request are for one. No other
-    /// HTTP handler may remain in the pipeline then.
+    /// Upgrades the connection if this is a WebSocket request for the Lab, and returns whether it
+    /// did. After an upgrade, the caller must remove the other HTTP handlers from the pipeline.
     public boolean upgrade(ChannelHandlerContext context, FullHttpRequest request, String path) {
         return path.equals(ROOT + "/" + LAB) && lab.connect(context, request);
     }
 
-    /// Responds to a request, maybe later and from another thread.
+    /// Handles a request to the console. The response may be sent later, from another thread.
     public void answer(ChannelHandlerContext context, FullHttpRequest request, ClientConnection client, String path) {
         Exchange exchange = new Exchange(
                 context, HttpUtil.isKeepAlive(request), request.method().equals(HttpMethod.HEAD));
@@ -156,8 +161,9 @@ public final class ConsoleHandler {
         }
     }
 
-    /// Pages of other origins cannot send this content type without a preflight request, which is
-    /// refused.
+    /// Returns whether the content type is JSON. Requiring JSON prevents cross-site request
+    /// forgery: a page of another origin needs a preflight request to send this type, and the
+    /// preflight request is rejected.
     private static boolean isJson(FullHttpRequest request) {
         CharSequence type = HttpUtil.getMimeType(request);
         return type != null && JSON.contentEquals(type);
@@ -229,7 +235,8 @@ public final class ConsoleHandler {
         }
     }
 
-    /// Returns why a request with this token would be refused; null if it would be accepted.
+    /// Checks a token. Returns why a request with this token would be rejected, or null if it would
+    /// be accepted.
     private Lab.@Nullable Denial denial(String token) throws InterruptedException {
         CompletableFuture<Optional<Lab.Denial>> answer = new CompletableFuture<>();
         gateway.open(GATE, token.isEmpty() ? null : token, "{}", new PermissionCheck() {
@@ -254,8 +261,8 @@ public final class ConsoleHandler {
         }
     }
 
-    /// Accepts a request if a call of the gateway succeeds with the same token; else passes on the
-    /// error.
+    /// Receives the result of the gateway call that authorizes a request. Calls `enter` if that
+    /// call has succeeded, and otherwise `refuse` with its error.
     private abstract static class PermissionCheck implements JsonGateway.Sink {
         abstract void enter();
 
@@ -283,7 +290,7 @@ public final class ConsoleHandler {
         }
     }
 
-    /// One response. Any thread may send it.
+    /// Sends the response to one request. Any thread may use it.
     private record Exchange(ChannelHandlerContext context, boolean isKept, boolean isHead) {
         void send(ConsoleAssets.Asset asset, HttpHeaders asked) {
             String known = asked.get(HttpHeaderNames.IF_NONE_MATCH, "");
@@ -313,7 +320,10 @@ public final class ConsoleHandler {
             write(response);
         }
 
-        /// @param allowed the methods that are allowed; empty if the error is another one
+        /// Sends an error response in JSON.
+        ///
+        /// @param allowed the value of the `Allow` header if the request has used the wrong method;
+        ///     otherwise empty
         void refuse(HttpResponseStatus status, String why, String allowed) {
             JsonObject error = new JsonObject();
             error.addProperty("code", status.code());

@@ -12,7 +12,8 @@ import io.althing.store.data.StoreSize;
 import java.util.Locale;
 import java.util.Map;
 
-/// The status of this member in JSON, for its own console and for those of other members.
+/// Builds the status of this member as JSON, for its own console and for the consoles of other
+/// members.
 public final class MemberOverview {
     private final Member member;
     private final NettyPeerNetwork network;
@@ -70,7 +71,8 @@ public final class MemberOverview {
         out.addProperty("won", electionMetrics.won.sum());
     }
 
-    /// Only leaders have round trips and lags: they send the heartbeats.
+    /// Returns the state of the connection to each peer. Only a leader reports round-trip times and
+    /// lags, because only a leader sends heartbeats.
     private JsonArray links(NodeMetrics nodeMetrics) {
         Map<?, Histogram> roundTrips = nodeMetrics.roundTrips();
         Map<?, Long> lags = nodeMetrics.lags();

@@ -6,8 +6,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A result that all consoles share for a while, so that their number does not matter to the other
-/// members. One thread computes it, and the others wait.
+/// Caches a result for a short time, so that the load on the other members does not grow with the
+/// number of open consoles. When the result has expired, one thread computes it again while the
+/// other threads wait.
 final class SharedResult<T> {
     private final long freshNanos;
     private final Supplier<T> compute;

@@ -1,4 +1,5 @@
-/// The web console's files, and the overview of the cluster that it shows beside etcd's API.
+/// The server side of the web console. It serves the console's static files, and the information
+/// about the cluster that the console cannot get from etcd's API.
 @NullMarked
 package io.althing.server.console;
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// The location of backups (`--from`) and the cluster among those that are there.
+/// Opens the backup location that `--from` names, and selects the backups of a cluster in it.
 final class BackupSource {
     static final String PLAINTEXT = "allow-plaintext";
 
@@ -40,7 +40,8 @@ final class BackupSource {
         return location.open();
     }
 
-    /// The requested cluster, or the only one.
+    /// Returns the backup of the cluster that `--cluster` names. Without that flag, the location
+    /// must contain backups of exactly one cluster.
     static Backup only(BackupStorage backupStorage, FlagValues flagValues) throws IOException {
         List<Backup> found = all(backupStorage, flagValues);
         if (found.size() > 1) {

@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Shows the size of a directory while it is written.
+/// Shows progress in the terminal as the size of a directory that is being written.
 final class DirectoryProgress implements AutoCloseable {
     private static final long PERIOD_MILLIS = 200;
 
@@ -32,7 +32,8 @@ final class DirectoryProgress implements AutoCloseable {
         }
     }
 
-    /// Files may be deleted meanwhile.
+    /// Returns the total size of the files in bytes. Returns 0 if the directory cannot be listed,
+    /// which happens when files are deleted concurrently.
     private static long size(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.mapToLong(each -> each.toFile().length()).sum();

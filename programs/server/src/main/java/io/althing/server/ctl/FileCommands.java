@@ -7,18 +7,22 @@ import io.althing.node.MemberOptions;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The commands of `ctl` that work on files of members, which the SDK cannot do.
+/// Lists the commands of `ctl` that work on a member's files. They are part of the server because
+/// the SDK cannot read or write those files.
 public final class FileCommands {
     private FileCommands() {}
 
-    /// What the commands need from the server.
+    /// Gives the commands access to the server's flag parser.
     public interface ServeFlagParser {
-        /// Reads flags as `serve` does.
+        /// Parses flags in the same way as `serve`, and returns the options of the member that they
+        /// describe.
         MemberOptions member(List<String> serveFlags);
     }
 
-    /// @param serveFlagParser asked for only when a command runs: `ctl.jar` lists these commands
-    ///     without the server's libraries
+    /// Returns the commands `init`, `snapshot` and `backup`.
+    ///
+    /// @param serveFlagParser supplies the parser. It is called only when a command is used,
+    ///     because `ctl.jar` must be able to list these commands without the server's libraries.
     public static List<Subcommand> commands(Supplier<ServeFlagParser> serveFlagParser, Terminal terminal) {
         return List.of(
                 Subcommand.of(

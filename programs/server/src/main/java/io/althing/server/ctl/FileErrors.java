@@ -6,11 +6,12 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
-/// Error messages about files, in one line.
+/// Converts file exceptions into one-line error messages.
 final class FileErrors {
     private FileErrors() {}
 
-    /// Java's message has only the name of the file; the type of the exception has the reason.
+    /// Returns a message with the file and the reason. Java's own message often has only the file
+    /// name, and leaves the reason to the type of the exception.
     static String explain(IOException e) {
         return switch (e) {
             case NoSuchFileException missing -> "there is no " + missing.getFile();

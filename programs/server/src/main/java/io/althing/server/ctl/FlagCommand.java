@@ -16,24 +16,28 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// A command that passes its flags on by name, because `serve` reads them, too.
+/// A command that receives its flags as a map from name to value, so that it can pass some of them
+/// on to the parser of `serve`.
 final class FlagCommand implements Callable<Integer> {
     private final Terminal terminal;
     private final Action action;
     private @Nullable CommandLine line;
 
-    /// Executes the command; returns its output.
+    /// The body of a command. It returns the text to print.
     interface Action {
         String run(FlagValues flagValues) throws IOException, MemberStartException;
     }
 
-    /// @param label describes the value; empty for a switch
+    /// The declaration of one flag.
+    ///
+    /// @param label the placeholder for the value in the help text, such as `DIR`; empty for a
+    ///     switch
     record Flag(String name, String label, String description) {
         static Flag of(String name, String label, String description) {
             return new Flag(name, label, description);
         }
 
-        /// A switch: a flag without a value, or with true or false behind an equals sign.
+        /// Declares a switch, which is given as `--name`, `--name=true` or `--name=false`.
         static Flag toggle(String name, String description) {
             return new Flag(name, "", description);
         }
@@ -55,7 +59,10 @@ final class FlagCommand implements Callable<Integer> {
         this.action = action;
     }
 
-    /// @param plain describes the argument that is not a flag, such as `FILE`; empty for none
+    /// Creates a command that runs `action`.
+    ///
+    /// @param plain the placeholder for the positional arguments in the help text, such as `FILE`;
+    ///     empty if the command has none
     static CommandLine of(
             Terminal terminal, String name, String description, String plain, List<Flag> flags, Action action) {
         FlagCommand command = new FlagCommand(terminal, action);
@@ -102,7 +109,7 @@ final class FlagCommand implements Callable<Integer> {
             flags.put(each.longestName().replaceFirst("^--?", ""), String.valueOf(value));
         }
         List<String> plain = new ArrayList<>();
-        // Once for each value, with all of them.
+        // picocli returns one match for each value, and each match has all the values. So use only the first match.
         line.getParseResult().matchedPositionals().stream()
                 .findFirst()
                 .ifPresent(all -> plain.addAll(all.originalStringValues()));

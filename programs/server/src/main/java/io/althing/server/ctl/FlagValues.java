@@ -4,7 +4,8 @@ import io.althing.cli.command.CommandFailure;
 import java.util.List;
 import java.util.Map;
 
-/// The arguments of a command: values of flags by name, and the rest. Switches are true or false.
+/// The parsed arguments of a command: the positional arguments (`plain`), and the values of the
+/// flags by name. The value of a switch is `true` or `false`.
 record FlagValues(List<String> plain, Map<String, String> flags) {
     String value(String flag, String fallback) {
         return flags.getOrDefault(flag, fallback);
@@ -27,7 +28,8 @@ record FlagValues(List<String> plain, Map<String, String> flags) {
         throw CommandFailure.misused("flag --" + flag + " is a number from 0 to " + max + ", not " + value);
     }
 
-    /// The only argument that is not a flag.
+    /// Returns the single positional argument. Fails with a usage error if there is not exactly
+    /// one.
     String only(String what) {
         if (plain.size() != 1) {
             throw CommandFailure.misused("expected one " + what + " and nothing else, not " + plain.size());

@@ -18,15 +18,19 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Set;
 
-/// The state of a cluster at a point in time, made from its backup as a snapshot for a restore.
+/// A snapshot file of a cluster's state at a point in time, which is built from the cluster's
+/// backup in order to restore it.
 ///
-/// @param file the snapshot
-/// @param description describes the point for the output
-/// @param repeatFlags flags that select the same point later, when the backup has grown
+/// @param file the snapshot file
+/// @param description a description of the point in time, for the command's output
+/// @param repeatFlags the flags that select exactly the same point again, even after the backup has
+///     grown
 record PointInTimeSnapshot(Path file, String description, String repeatFlags) {
     static final Set<String> FLAGS = Set.of("at", "revision", "index");
 
-    /// @param work an empty directory for this
+    /// Replays the backup up to the point that the flags select, and writes the resulting snapshot.
+    ///
+    /// @param work an empty directory for the temporary store and the snapshot file
     static PointInTimeSnapshot of(FlagValues flagValues, Path work) throws IOException {
         RestorePoint restorePoint = point(flagValues);
         try (BackupStorage backupStorage = BackupSource.open(flagValues)) {

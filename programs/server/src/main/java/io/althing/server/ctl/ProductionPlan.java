@@ -101,7 +101,7 @@ record ProductionPlan(List<String> hosts, List<String> protocols, String backupT
     /// Returns the text of the member's [#SETTINGS_FILE].
     String settingsText(String host) {
         var text = new StringBuilder("# The settings of " + name(host) + ". Each key is a flag of `althing serve`.\n");
-        // A string of JSON is also a string of YAML.
+        // Quote the value as a JSON string, which is also a valid YAML string.
         flags(host).forEach((flag, value) -> text.append(flag + ": " + new JsonPrimitive(value) + "\n"));
         return text.toString();
     }
@@ -121,7 +121,7 @@ record ProductionPlan(List<String> hosts, List<String> protocols, String backupT
     private static boolean isAddress(String host) {
         try {
             var _ = InetAddress.ofLiteral(host);
-            // Java also accepts short forms such as 10.1, and brackets.
+            // Reject short forms such as 10.1 and addresses in brackets, both of which Java accepts.
             return host.contains(":") ? !host.startsWith("[") : host.split("\\.", -1).length == 4;
         } catch (IllegalArgumentException _) {
             return false;

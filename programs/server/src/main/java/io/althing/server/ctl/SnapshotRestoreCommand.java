@@ -27,11 +27,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// `snapshot restore`: makes a member's data directory from a snapshot, or from a backup at a point
-/// in time. The files are written to a temporary directory next to it, which gets its name when it
-/// is complete.
+/// The command `snapshot restore`. It creates a member's data directory from a snapshot file, or
+/// from a backup at a point in time. The files are written to a temporary directory next to the
+/// target, which is renamed when it is complete.
 public final class SnapshotRestoreCommand {
-    /// Flags that `serve` has, too. The member must be started with the same values.
+    /// The flags that this command shares with `serve`. The restored member must be started with
+    /// the same values.
     private static final List<String> SERVE_FLAGS =
             List.of("name", "initial-cluster", "initial-cluster-token", "initial-advertise-peer-urls");
 
@@ -48,11 +49,13 @@ public final class SnapshotRestoreCommand {
             FlagCommand.Flag.toggle("skip-hash-check", "accept a copied database file, which has no hash"),
             FlagCommand.Flag.toggle("mark-compacted", "mark earlier revisions as compacted; on with --bump-revision"));
 
-    /// About a hundred years at a million writes per second.
+    /// The largest value of `--bump-revision`. It equals more than a hundred years at a million
+    /// writes per second.
     private static final long REVISION_BUMP_MAX = 1L << 52;
 
-    /// More revisions than a cluster writes between a backup and its restore: eleven days at a
-    /// thousand writes per second. The same value as in the example of etcd's manual.
+    /// The default amount by which a restore raises the revision. It should exceed the number of
+    /// revisions written since the backup, and equals eleven days at a thousand writes per second.
+    /// The example in etcd's manual uses the same value.
     public static final long DEFAULT_REVISION_BUMP = 1_000_000_000;
 
     private final FileCommands.ServeFlagParser serveFlagParser;
@@ -108,8 +111,8 @@ public final class SnapshotRestoreCommand {
         }
     }
 
-    /// By default no revision repeats that a client may have seen, and clients that cache by
-    /// revision must read again.
+    /// Parses `--bump-revision` and `--mark-compacted`. With the defaults, no revision that a
+    /// client may have seen is used again, and clients that cache by revision have to reload.
     private static SnapshotReader.RestoreOptions changes(FlagValues flagValues) {
         long bump = flagValues.flags().containsKey("bump-revision")
                 ? flagValues.number("bump-revision", REVISION_BUMP_MAX)
@@ -142,7 +145,7 @@ public final class SnapshotRestoreCommand {
         if (flagValues.is("skip-hash-check")) {
             throw CommandFailure.misused("--skip-hash-check is for a file: the hashes of a backup are always checked");
         }
-        // Ours alone, because the one beside it is.
+        // Deleting is safe: this process has created the .restoring directory, so no other restore is running here.
         delete(replaying);
         createDirectory(replaying);
         try (DirectoryProgress _ = new DirectoryProgress(terminal, "replaying", replaying)) {
@@ -161,7 +164,8 @@ public final class SnapshotRestoreCommand {
                         + ", then start each with the flags of its restore.";
     }
 
-    /// The target directory, which must not exist.
+    /// Returns the absolute path of the data directory to create. Fails if it exists and is not an
+    /// empty directory.
     private Path target(FlagValues flagValues) throws IOException {
         String directory = flagValues.value("data-dir", "");
         Path target = directory.isEmpty()

@@ -23,8 +23,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/// Saves the snapshot of one member. The file gets its name once it is complete and its hash is
-/// correct.
+/// The command `snapshot save`. It downloads a snapshot from one member into a temporary file, and
+/// renames the file once it is complete and its hash is correct.
 final class SnapshotSaveCommand implements Callable<Integer>, HasArguments {
     private final CommonOptions commonOptions;
     private Path file = Path.of("");

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
-/// The same values as etcdctl shows, in its output formats. Files of etcd before 3.6 have no
-/// version.
+/// The command `snapshot status`. It prints the same values about a snapshot file as etcdctl, in
+/// the same formats. Files from etcd before 3.6 have no version.
 final class SnapshotStatusCommand implements Callable<Integer>, HasArguments {
     private final Terminal terminal;
     private Path file = Path.of("");

@@ -1,5 +1,5 @@
-/// Commands for operators, `althing ctl ...`: what is done to a cluster from outside, or to its
-/// files while it stands still.
+/// The commands of `althing ctl` that work on files and therefore need the server's libraries:
+/// `init`, `snapshot` and `backup`. The module `ctl` has all other commands.
 @NullMarked
 package io.althing.server.ctl;
 

@@ -16,18 +16,21 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Limits the connections of clients, so that they cannot use up file descriptors or memory. One
-/// address may have half of all. A connection beyond a limit is closed at once.
+/// Limits the number of client connections, so that they cannot exhaust file descriptors or memory.
+/// One IP address may have at most half of the connections. A connection that exceeds a limit is
+/// closed immediately.
 public final class ConnectionLimits {
     private static final System.Logger LOG = System.getLogger(ConnectionLimits.class.getName());
 
-    /// At most one log line in this time: clients must not fill the log.
+    /// The minimum time between two log lines about rejected connections, so that clients cannot
+    /// flood the log.
     private static final long QUIET_NANOS = 10_000_000_000L;
 
-    /// Memory that is reckoned for a connection.
+    /// The amount of heap that is budgeted for each connection.
     static final long HEAP_BYTES = 64 << 10;
 
-    /// Connections of monitors have a limit of their own, so that clients cannot lock them out.
+    /// The metrics ports have their own connection limit, so that clients cannot lock out
+    /// monitoring systems.
     @Limit(of = "connections to the metrics ports", beyond = "the connection is closed")
     private static final int MONITORS_MAX = 512;
 
@@ -41,7 +44,7 @@ public final class ConnectionLimits {
 
     private final ChannelGroup admitted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
-    /// Open connections with gRPC.
+    /// The open connections that use gRPC.
     private final ChannelGroup grpc = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
 
     ConnectionLimits(int max, int perAddressMax, ConnectionMemory memory) {
@@ -50,7 +53,8 @@ public final class ConnectionLimits {
         this.perAddressMax = perAddressMax;
     }
 
-    /// The limits of this process; half of the file descriptors stay free for other uses.
+    /// Derives the limits from this process's heap size and file descriptor limit. Half of the file
+    /// descriptors are reserved for other uses.
     public static ConnectionLimits ofThisMachine(ConnectionMemory memory) {
         long files = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? system.getMaxFileDescriptorCount() / 2
@@ -59,7 +63,7 @@ public final class ConnectionLimits {
         return new ConnectionLimits(max, max / 2, memory);
     }
 
-    /// Returns the limits of the ports for monitoring.
+    /// Returns new, separate limits for the metrics ports.
     public ConnectionLimits forMonitors() {
         return new ConnectionLimits(MONITORS_MAX, MONITORS_MAX / 2, memory);
     }
@@ -68,7 +72,10 @@ public final class ConnectionLimits {
         return memory;
     }
 
-    /// Returns whether a connection is accepted. It then counts until it is closed, and has a [FlowControl].
+    /// Admits a new connection unless it exceeds a limit. An admitted connection gets a
+    /// [FlowControl] handler and is counted until it closes.
+    ///
+    /// @return false if the connection is rejected; the caller must then close it
     public boolean admit(Channel channel) {
         InetSocketAddress remote = NettyChannels.remoteAddress(channel);
         if (remote != null) {
@@ -84,8 +91,9 @@ public final class ConnectionLimits {
         return true;
     }
 
-    /// Closes each HTTP/1.1 connection after its current response, and waits for that at most this long. A
-    /// client that loses its connection earlier cannot know whether its request was executed.
+    /// Closes each HTTP/1.1 connection after its current response, and waits up to `millisMax` for
+    /// the connections to close. A client that loses its connection before the response cannot know
+    /// whether its request was executed.
     public void finishHttp(long millisMax) {
         var closing = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
         for (Channel channel : admitted) {
@@ -101,21 +109,22 @@ public final class ConnectionLimits {
         grpc.add(channel);
     }
 
-    /// Closes the connections that speak gRPC, with the calls that are still open on them.
+    /// Closes all gRPC connections, including those with open calls.
     ///
-    /// gRPC resets open calls when it stops. Clients then see them as cancelled, and etcd's clients
-    /// end a watch for that; after a lost connection they continue the watch at another member.
+    /// This must happen before gRPC stops, because gRPC would reset the open calls. etcd's clients
+    /// see a reset call as cancelled and end their watch. After a lost connection, they resume the
+    /// watch at another member.
     public void closeGrpc() {
         for (Channel channel : grpc) {
             ChannelHandlerContext calls = channel.pipeline().context(GrpcHttp2ConnectionHandler.class);
             if (calls != null) {
-                // Begins behind gRPC's handler, which would wait for the calls to end.
+                // Closing through this context skips gRPC's handler, which would wait for the calls to end.
                 Channels.close(calls);
             }
         }
     }
 
-    // The lock guards the counts: listeners may use different event loops.
+    // Synchronized because listeners may use different event loops.
 
     private synchronized boolean tryAcquire(InetAddress address) {
         int same = byAddress.getOrDefault(address, 0);

@@ -10,11 +10,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Limits the memory that connections hold on all ports together: responses that their clients have
-/// not read, requests that have not arrived in full, and open calls. Any thread.
+/// Limits the total memory that the connections of all ports hold for unread responses, incomplete
+/// requests and open calls. Thread-safe.
 ///
-/// At the limit, the connection that has held the most for the longest time is closed. To refuse the
-/// next one instead would let a client that does not read lock out all others.
+/// When the limit is exceeded, the connection with the highest product of held bytes and holding
+/// time is closed. Rejecting new connections instead would let one client that does not read lock
+/// out all other clients.
 public final class ConnectionMemory {
     private static final System.Logger LOG = System.getLogger(ConnectionMemory.class.getName());
 
@@ -22,7 +23,8 @@ public final class ConnectionMemory {
     private final long connectionBytesMax;
     private final AtomicLong held = new AtomicLong();
 
-    /// Long requests that are still at work although their connections have closed.
+    /// The bytes of large requests that are still being processed although their connections have
+    /// closed.
     private final AtomicLong abandoned = new AtomicLong();
 
     private final Set<FlowControl> connections = ConcurrentHashMap.newKeySet();
@@ -36,9 +38,12 @@ public final class ConnectionMemory {
         this.connectionBytesMax = connectionBytesMax;
     }
 
-    /// Both limits are above the budget of responses, which refuses a request and keeps its connection.
+    /// Derives the total limit and the limit per connection from the heap size. Both are higher
+    /// than the memory budget for responses, so that this budget takes effect first: it only
+    /// rejects a request, and does not close the connection.
     ///
-    /// @param responsesBytes the configured budget of responses; 0 for its default, a quarter of the heap
+    /// @param responsesBytes the configured memory budget for responses; 0 for the default, which
+    ///     is a quarter of the heap
     public static ConnectionMemory ofThisMachine(long responsesBytes) {
         long heapBytes = Runtime.getRuntime().maxMemory();
         long budgetBytes = Math.max(responsesBytes, heapBytes / 4);
@@ -53,7 +58,8 @@ public final class ConnectionMemory {
         return held.get();
     }
 
-    /// Returns how many connections were closed because they held too much, or did not read.
+    /// Returns how many connections have been closed because they held too much memory or their
+    /// clients did not read.
     public long closed() {
         return closed.sum();
     }
@@ -72,7 +78,9 @@ public final class ConnectionMemory {
         Background.logFailure(freed.thenRun(() -> abandoned.addAndGet(-bytes)));
     }
 
-    /// Closing connections does not free what is abandoned, so only long requests give way to it.
+    /// Closes a connection that is receiving a large request, if that request does not fit next to
+    /// the large requests of closed connections. Other connections are left open, because closing
+    /// them would not free the memory of those requests.
     void requireMemory(FlowControl connection) {
         long bytes = abandoned.get();
         if (bytes > 0 && bytes + held.get() > bytesMax && connection.chargedBytes() > 0) {
@@ -80,7 +88,8 @@ public final class ConnectionMemory {
         }
     }
 
-    /// Counts a change of what a connection holds, and closes connections until the limits are kept.
+    /// Records a change in the memory that a connection holds, and closes connections until the
+    /// limits are met again.
     void changed(FlowControl connection, long addedBytes) {
         held.addAndGet(addedBytes);
         if (connection.chargedBytes() > connectionBytesMax) {

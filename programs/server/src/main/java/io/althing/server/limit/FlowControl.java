@@ -21,9 +21,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The first handler of every connection, whatever its protocol. It reads nothing from a client that
-/// does not read, closes the connection if that lasts, and reports what the connection holds to
-/// [ConnectionMemory]. Belongs to the connection's event loop, unless a method says otherwise.
+/// Applies backpressure to a connection. It is the first handler of every connection, regardless of
+/// the protocol.
+///
+/// It stops reading from a client that does not read its responses, and closes the connection if
+/// the client stays stalled. It also reports the memory that the connection holds to
+/// [ConnectionMemory].
+///
+/// Call the methods on the connection's event loop, unless their comment says otherwise.
 public final class FlowControl extends ChannelDuplexHandler {
     @Limit(
             of = "time in which a client reads nothing of the responses that wait for it",
@@ -33,8 +38,8 @@ public final class FlowControl extends ChannelDuplexHandler {
 
     private static final long CHECK_SECONDS = 10;
 
-    /// A client of HTTP/2 can pause single calls and still read its socket. It may do so for any time
-    /// while less than this waits for it.
+    /// An HTTP/2 client can pause individual calls while it still reads its socket. It does not
+    /// count as stalled unless more than this many bytes are queued for the paused calls.
     private static final long PAUSED_CALLS_BYTES_MAX = 8 << 20;
 
     private static final long CLOSED = -1;
@@ -42,10 +47,12 @@ public final class FlowControl extends ChannelDuplexHandler {
     private final ConnectionMemory memory;
     private final Channel channel;
 
-    /// Bytes that have arrived, but are not passed on yet. No more are read while there are any.
+    /// Received bytes that have not been passed to the next handler yet. The socket is not read
+    /// while this queue is non-empty.
     private final ArrayDeque<ByteBuf> delayed = new ArrayDeque<>(2);
 
-    /// What [ConnectionMemory] counts for this connection, or [#CLOSED]. Another connection may close it.
+    /// The bytes that [ConnectionMemory] counts for this connection, or [#CLOSED]. It is atomic
+    /// because another connection's thread may close this connection.
     private final AtomicLong charged = new AtomicLong();
 
     private volatile long chargedSinceNanos;
@@ -89,8 +96,8 @@ public final class FlowControl extends ChannelDuplexHandler {
         }
     }
 
-    /// Returns a handler for the place behind a protocol's decoder. From now on, bytes that arrive count
-    /// until a message has passed that handler.
+    /// Returns a handler to install right after a protocol's decoder. From now on, received bytes
+    /// count as held memory until the decoded message has passed that handler.
     public ChannelHandler messageCounter() {
         countsReceived = true;
         return new ChannelInboundHandlerAdapter() {
@@ -102,14 +109,16 @@ public final class FlowControl extends ChannelDuplexHandler {
         };
     }
 
-    /// Passes bytes on in small pieces, so that few requests are decoded beyond a [#pause]. They count
-    /// until [#messageEnded].
+    /// Makes this handler pass on received data in pieces of at most `bytes`, so that only few
+    /// requests are decoded after a [#pause]. Received bytes count as held memory from now on; see
+    /// [#messageEnded].
     void readInPieces(int bytes) {
         pieceBytes = bytes;
         countsReceived = true;
     }
 
-    /// Returns the bytes that have arrived since the last message. They count as if [#hold] had got them.
+    /// Marks the end of a message, and returns the number of bytes received since the previous
+    /// message. Those bytes stay counted until the caller releases them with a negative [#hold].
     long messageEnded() {
         long bytes = receivedBytes;
         receivedBytes = 0;
@@ -117,13 +126,14 @@ public final class FlowControl extends ChannelDuplexHandler {
         return bytes;
     }
 
-    /// Counts memory that is held for this connection; a negative number gives it back.
+    /// Adds `bytes` to the memory that is counted for this connection. A negative number releases
+    /// memory.
     public void hold(long bytes) {
         heldBytes += bytes;
         account();
     }
 
-    /// As [#hold]. Any thread.
+    /// Does the same as [#hold], but may be called from any thread.
     public void holdFromAnyThread(long bytes) {
         if (channel.eventLoop().inEventLoop()) {
             hold(bytes);
@@ -132,19 +142,22 @@ public final class FlowControl extends ChannelDuplexHandler {
         }
     }
 
-    /// Counts a long request also after the connection has closed, until its memory is freed.
+    /// Keeps counting the memory of a large request after the connection has closed, until `freed`
+    /// completes.
     public void holdBeyondClose(long bytes, CompletableFuture<?> freed) {
         ChannelFutureListener abandon = _ -> memory.abandon(bytes, freed);
         channel.closeFuture().addListener(abandon);
         Background.logFailure(freed.thenRun(() -> channel.closeFuture().removeListener(abandon)));
     }
 
-    /// Closes the connection if its long request does not fit beside those of [#holdBeyondClose].
+    /// Closes this connection if the large request that it is receiving does not fit into memory
+    /// next to the requests that [#holdBeyondClose] counts.
     public void requireMemory() {
         memory.requireMemory(this);
     }
 
-    /// Counts responses that wait in front of the socket; a negative number means that they have left.
+    /// Counts response bytes that are queued but not yet written to the socket. A negative number
+    /// means that bytes have left the queue.
     void queued(long bytes) {
         queuedBytes += bytes;
         if (bytes < 0) {
@@ -187,14 +200,16 @@ public final class FlowControl extends ChannelDuplexHandler {
         account();
     }
 
-    /// The channel may be full again by now. Its client has read, though, and must get its turn: a stream
-    /// that fills the channel at once would otherwise keep all of its requests waiting.
+    /// Passes on the delayed bytes, even if the channel has become unwritable again. The client has
+    /// read some data and must get its turn. Otherwise a stream that refills the channel at once
+    /// would block the client's requests forever.
     private void passDelayed() {
         ChannelHandlerContext context = channel.pipeline().context(this);
         if (context == null || delayed.isEmpty() || isPaused) {
             return;
         }
-        // Before the protocol gets the bytes: it may stop reading for reasons of its own.
+        // Enable reading before passing on the bytes, because the protocol may disable it again for its own
+        // reasons.
         channel.config().setAutoRead(true);
         pass(context, true);
         context.fireChannelReadComplete();
@@ -203,7 +218,8 @@ public final class FlowControl extends ChannelDuplexHandler {
         }
     }
 
-    /// Decoders ask for more bytes by themselves when a message is not complete.
+    /// Ignores read requests while bytes are delayed. Decoders issue such requests on their own
+    /// when a message is incomplete.
     @Override
     public void read(ChannelHandlerContext context) {
         if (delayed.isEmpty()) {
@@ -231,7 +247,8 @@ public final class FlowControl extends ChannelDuplexHandler {
             stalledSeconds = 0;
             countUnsent();
             if (!delayed.isEmpty()) {
-                // Later: this event can come from within a write of the handler that would get the bytes.
+                // Deferred, because this event can fire during a write of the very handler that would receive the
+                // bytes.
                 context.executor().execute(this::passDelayed);
             }
         }
@@ -280,12 +297,13 @@ public final class FlowControl extends ChannelDuplexHandler {
         return charged.get() == CLOSED;
     }
 
-    /// Any thread.
+    /// Returns the bytes that are counted for this connection. May be called from any thread.
     long chargedBytes() {
         return Math.max(0, charged.get());
     }
 
-    /// Returns the held bytes times how long the connection has held any. Any thread.
+    /// Returns the held bytes multiplied by the nanoseconds for which the connection has been
+    /// holding memory. May be called from any thread.
     double byteNanos(long nowNanos) {
         return (double) chargedBytes() * Math.max(1, nowNanos - chargedSinceNanos);
     }
@@ -294,7 +312,8 @@ public final class FlowControl extends ChannelDuplexHandler {
         return String.valueOf(channel.remoteAddress());
     }
 
-    /// Closes the socket past all other handlers: those of TLS and gRPC would wait for the client. Any thread.
+    /// Closes the socket directly, bypassing the TLS and gRPC handlers, which would wait for the
+    /// client. May be called from any thread.
     void abort() {
         release();
         channel.eventLoop().execute(() -> {

@@ -11,10 +11,11 @@ import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.ArrayDeque;
 
-/// Counts what a connection with gRPC holds besides its socket: open calls, and messages that wait for
-/// the client to open a window of HTTP/2. The last handler, where gRPC passes its messages in.
+/// Counts the memory that a gRPC connection holds in addition to its socket buffer: open calls, and
+/// messages that wait for the client's HTTP/2 flow-control window. It is the last handler of the
+/// pipeline, where gRPC writes its messages.
 public final class GrpcMemory extends ChannelOutboundHandlerAdapter {
-    /// Estimates of the objects of a call, and of those around a message.
+    /// The estimated memory overhead of one call, and (below) of one message.
     private static final int CALL_BYTES = 3 << 10;
 
     private static final int MESSAGE_BYTES = 256;
@@ -28,7 +29,7 @@ public final class GrpcMemory extends ChannelOutboundHandlerAdapter {
         this.flow = flow;
     }
 
-    /// Begins to count for a connection that has turned out to speak HTTP/2.
+    /// Starts counting the memory of a connection that has been detected as HTTP/2.
     public static void count(Channel channel, Http2Connection connection) {
         FlowControl flow = FlowControl.of(channel);
         channel.pipeline().addLast(new GrpcMemory(flow));
@@ -56,7 +57,8 @@ public final class GrpcMemory extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /// Most messages leave with the flush that gRPC makes after some writes. Only the others are counted.
+    /// Flushes, and then counts the messages that are still unsent. Most messages are sent by the
+    /// flush and never need to be counted.
     @Override
     public void flush(ChannelHandlerContext context) {
         context.flush();

@@ -5,8 +5,9 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Limits the memory of messages that have not arrived in full. gRPC opens a call's window again as
-/// its bytes arrive, so thousands of calls could each hold most of a long message.
+/// Limits the total memory of gRPC messages that have arrived only in part. gRPC reopens a call's
+/// flow-control window as bytes arrive, so without this limit thousands of calls could each hold
+/// most of a large message.
 public final class InboundBudget extends ServerStreamTracer.Factory {
     private final long bytesMax;
     private final AtomicLong held = new AtomicLong();
@@ -15,8 +16,8 @@ public final class InboundBudget extends ServerStreamTracer.Factory {
         this.bytesMax = bytesMax;
     }
 
-    /// A quarter of the memory outside of the heap, which is as large as the heap; at least two
-    /// messages of the greatest length.
+    /// Creates a budget of a quarter of the direct memory, whose limit equals the heap size. The
+    /// budget has room for at least two messages of the maximum size.
     public static InboundBudget ofThisMachine(long messageBytesMax) {
         return new InboundBudget(Math.max(Runtime.getRuntime().maxMemory() / 4, 2 * messageBytesMax));
     }
@@ -37,7 +38,8 @@ public final class InboundBudget extends ServerStreamTracer.Factory {
     private final class PartialMessages extends ServerStreamTracer {
         private final AtomicLong mine = new AtomicLong();
 
-        /// Part of a message has arrived. The exception ends the call with its status.
+        /// Counts a received part of a message. If the budget is exceeded, throws an exception that
+        /// ends the call with `RESOURCE_EXHAUSTED`.
         @Override
         public void inboundWireSize(long bytes) {
             mine.addAndGet(bytes);

@@ -8,8 +8,9 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Closes a connection whose request takes too long to arrive. A client that sends byte by byte is
-/// never idle. Stands in front of the HTTP codec.
+/// Closes a connection whose request takes too long to arrive. An idle timeout cannot do this,
+/// because a client that sends one byte at a time is never idle. Install this handler before the
+/// HTTP codec.
 public final class RequestDeadline extends ChannelInboundHandlerAdapter {
     @Limit(
             of = "time in which an HTTP request must arrive",
@@ -19,7 +20,8 @@ public final class RequestDeadline extends ChannelInboundHandlerAdapter {
 
     private @Nullable ScheduledFuture<?> deadline;
 
-    /// Ends the time of the current request; the next byte begins that of the next one.
+    /// Cancels the deadline of the current request. The next received byte starts the deadline of
+    /// the next request.
     public void cancel() {
         if (deadline != null) {
             deadline.cancel(false);

@@ -14,11 +14,14 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
-/// Passes the requests of an HTTP/1.1 connection on one at a time: the next one when the response to the
-/// last one has ended and the client has read most of it. So responses keep the order of pipelined
-/// requests, and a client cannot order more work than it takes delivery of.
+/// Passes on the requests of an HTTP/1.1 connection one at a time. The next request is passed on
+/// when the previous response has ended and the client has read most of it.
+///
+/// This keeps the responses to pipelined requests in order, and prevents a client from requesting
+/// data faster than it reads.
 public final class RequestSequence extends ChannelDuplexHandler {
-    /// Few requests fit into it, and those that follow a waiting one are not decoded.
+    /// The size of the pieces in which received data is decoded. It is small, so that few further
+    /// requests are decoded while a request is waiting.
     private static final int PIECE_BYTES = 2 << 10;
 
     private record Request(FullHttpRequest message, long sizeBytes) {}
@@ -31,20 +34,23 @@ public final class RequestSequence extends ChannelDuplexHandler {
     private boolean isLastResponse;
     private long currentBytes;
 
-    /// @param deadline ends with each request that has arrived
+    /// Creates the handler for one connection.
+    ///
+    /// @param deadline is cancelled whenever a request has arrived completely
     public RequestSequence(FlowControl flow, RequestDeadline deadline) {
         this.flow = flow;
         this.deadline = deadline;
         flow.readInPieces(PIECE_BYTES);
     }
 
-    /// Whether a client waits for a response, which may take any time.
+    /// Returns whether the client is waiting for a response. A response may take any amount of
+    /// time.
     public boolean isBusy() {
         return isResponding || !waiting.isEmpty();
     }
 
-    /// Closes the connection after the response that the client waits for; at once if there is none.
-    /// Must run on the event loop of the connection.
+    /// Closes the connection after the pending response, or immediately if no response is pending.
+    /// Must be called on the connection's event loop.
     void closeAfterResponse(Channel channel) {
         isLastResponse = true;
         if (!isBusy()) {
@@ -103,7 +109,8 @@ public final class RequestSequence extends ChannelDuplexHandler {
         context.fireChannelWritabilityChanged();
     }
 
-    /// Unlike a task that is executed, a scheduled one lets the event loop serve other sockets first.
+    /// Schedules the next request. It uses `schedule` instead of `execute`, because the event loop
+    /// then serves other sockets first.
     private void scheduleNext(ChannelHandlerContext context) {
         if (!isNextScheduled) {
             isNextScheduled = true;

@@ -1,5 +1,5 @@
-/// Limits on what clients can use of a member: connections, unfinished messages, time for a
-/// request.
+/// Limits that protect a member from its clients: the number of connections, the memory for
+/// incomplete requests and unread responses, and the time that a request may take to arrive.
 @NullMarked
 package io.althing.server.limit;
 

@@ -48,8 +48,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The ports for clients, for monitoring, and of other protocols. The first bytes of a connection
-/// to the client port distinguish gRPC and HTTP/1.1.
+/// Opens and owns all ports except the peer port: the client port, the metrics ports, and the ports
+/// of individual protocols. On the client port, the first bytes of a connection decide between gRPC
+/// and HTTP/1.1.
 public final class ClientListener implements AutoCloseable {
     private static final long DRAIN_MILLIS = 500;
     private static final long STOP_MILLIS = 2_000;
@@ -61,7 +62,7 @@ public final class ClientListener implements AutoCloseable {
     private final HttpRules httpRules;
     private final List<Server> servers = new ArrayList<>();
 
-    /// On the ports of single protocols.
+    /// The gRPC servers on the protocols' own ports, by protocol name.
     private final Map<String, List<Server>> protocolServers = new TreeMap<>();
 
     private final List<MetricsListener> metrics = new ArrayList<>();
@@ -70,7 +71,7 @@ public final class ClientListener implements AutoCloseable {
     private @Nullable ClusterOverview clusterOverview;
     private Supplier<List<DeclaredRoute>> routes = List::of;
 
-    /// Whether a port accepts clients with and without TLS.
+    /// Whether any gRPC port accepts both encrypted and unencrypted connections.
     private boolean detectsTls;
 
     private ClientListener(
@@ -92,8 +93,8 @@ public final class ClientListener implements AutoCloseable {
 
     /// Opens all ports.
     ///
-    /// @param tls as [#tls] returned it; closed with the ports
-    /// @param peerCertificates when the certificates for peers expire
+    /// @param tls the result of [#tls]; the listener closes it together with the ports
+    /// @param peerCertificates supplies the time when the peer certificates expire, for the metrics
     public static ClientListener open(
             ServerConfig config,
             @Nullable ClientTls tls,
@@ -230,8 +231,8 @@ public final class ClientListener implements AutoCloseable {
         return member.store().auth().isEnabled();
     }
 
-    /// Reads the certificates that are shown to clients, before anything is started. Returns null,
-    /// and loads nothing, if no port is encrypted.
+    /// Loads the certificates for the client ports. It is called before anything else starts.
+    /// Returns null, without loading anything, if no port is encrypted.
     public static @Nullable ClientTls tls(ServerConfig config) throws IOException {
         boolean isAnyEncrypted = Stream.concat(
                         config.listenClientUrls().stream(), config.clients().metricsUrls().stream())
@@ -244,12 +245,12 @@ public final class ClientListener implements AutoCloseable {
                 : null;
     }
 
-    /// Returns all that the ports serve, and who may use it.
+    /// Returns all routes that the ports serve, each with the access that it requires.
     public List<DeclaredRoute> routes() {
         return routes.get();
     }
 
-    /// The addresses of the client port that are not Unix sockets.
+    /// Returns the TCP addresses of the client port. Unix sockets are omitted.
     public List<InetSocketAddress> addresses() {
         return tcp(servers.stream().flatMap(server -> server.getListenSockets().stream()));
     }
@@ -258,9 +259,11 @@ public final class ClientListener implements AutoCloseable {
         return tcp(metrics.stream().map(MetricsListener::address));
     }
 
-    /// Serves the ports of other protocols than gRPC, whose clients wait until the member has
-    /// applied what was committed when it started, and a new cluster accepts requests to its modules. gRPC
-    /// calls do so one by one.
+    /// Starts accepting connections on the protocols' ports that do not use gRPC.
+    ///
+    /// Call this method once the member has applied all entries that were committed when it started
+    /// and, in a new cluster, the modules accept requests. The gRPC ports are open earlier, because
+    /// each gRPC call waits for this state by itself.
     public void serveProtocols() {
         protocolListener.serve();
         if (detectsTls) {
@@ -268,7 +271,8 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    /// The addresses of a protocol's own ports, in the order of its endpoints, those for gRPC last.
+    /// Returns the addresses of a protocol's own ports in the order of its endpoints, with the gRPC
+    /// ports last.
     public List<InetSocketAddress> protocolAddresses(String protocol) {
         Stream<InetSocketAddress> grpc = tcp(protocolServers.getOrDefault(protocol, List.of()).stream()
                         .flatMap(server -> server.getListenSockets().stream()))
@@ -290,7 +294,7 @@ public final class ClientListener implements AutoCloseable {
         protocolListener.closePorts();
         connectionLimits.finishHttp(STOP_MILLIS);
         protocolListener.closeConnections();
-        // Clients receive GOAWAY, and requests under way their responses; streams never end.
+        // Send GOAWAY and let requests in flight finish. Wait only briefly, because streams never end on their own.
         protocolServers.values().forEach(servers::addAll);
         servers.forEach(Server::shutdown);
         awaitTermination(DRAIN_MILLIS);
@@ -309,8 +313,8 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    /// Ends the threads of connections. The member must have stopped before: until then it sends
-    /// responses, even to closed connections.
+    /// Stops the event loops of the connections. The member must be stopped first, because until
+    /// then it sends responses, even to closed connections.
     public void stopEventLoops() {
         loops.shutdownGracefully(0, STOP_MILLIS, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }

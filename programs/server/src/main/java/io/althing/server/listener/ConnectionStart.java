@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Begins a connection of a protocol: installs the protocol's handlers once the client can be talked
-/// to, and closes the connection if the client then sends nothing.
+/// Initialises a connection to a protocol's own port. It installs the protocol's handlers once the
+/// connection is active and any TLS handshake has succeeded. It closes the connection if the client
+/// then sends nothing for ten seconds.
 final class ConnectionStart extends ChannelInboundHandlerAdapter {
     @Limit(of = "time until the first byte of a connection", unit = Limit.Unit.SECONDS, beyond = "it is closed")
     static final long SILENCE_SECONDS_MAX = 10;
@@ -31,11 +32,15 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
     private final ClientMeter meter;
     private @Nullable ScheduledFuture<?> timeout;
 
-    /// Completes when the client can be talked to.
+    /// Completes with true when the connection is ready for the protocol, and with false if an
+    /// encrypted connection closes before that.
     final CompletableFuture<Boolean> isStarted = new CompletableFuture<>();
 
-    /// @param isEncrypted whether a handler for TLS is in front
-    /// @param isCertificateLogin whether a client's certificate is a login
+    /// Creates the handler for one connection.
+    ///
+    /// @param isEncrypted whether a TLS handler comes before this handler in the pipeline
+    /// @param isCertificateLogin whether a client's certificate logs the client in as the user that
+    ///     it names
     ConnectionStart(
             Function<ClientConnection, List<ChannelHandler>> handlers,
             boolean isEncrypted,
@@ -95,7 +100,7 @@ final class ConnectionStart extends ChannelInboundHandlerAdapter {
         Channels.close(context);
     }
 
-    /// Closes the connection at an exception that the protocol's handler does not catch.
+    /// Closes the connection on any exception that the protocol's handlers do not catch.
     private static final class FailureHandler extends ChannelInboundHandlerAdapter {
         private static final System.Logger LOG = System.getLogger(ConnectionStart.class.getName());
 

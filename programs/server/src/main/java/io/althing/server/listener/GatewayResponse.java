@@ -24,15 +24,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One response of a gateway to an HTTP/1.1 client: complete, or line by line for a stream.
+/// Writes one response of the JSON or gRPC-Web gateway to an HTTP/1.1 client, either as a whole or,
+/// for a stream, line by line.
 ///
-/// Lines come from several threads, the end often from the channel's event loop. Netty writes at
-/// once what the event loop passes to it and queues what other threads do, so the end could
-/// overtake the last lines. Therefore everything is queued here.
+/// The lines come from several threads, and the end of the response often comes from the channel's
+/// event loop. Netty performs a write from the event loop immediately, but queues writes from other
+/// threads, so the end could overtake the last lines. This class therefore queues every write.
 final class GatewayResponse implements JsonGateway.Sink, WebGateway.Sink, PendingResponse {
     private static final String JSON = "application/json";
 
-    /// The channel does not include these in `isWritable`.
+    /// The number of queued writes at which the response stops being ready for more. The channel's
+    /// `isWritable` does not count these writes.
     private static final int QUEUED_MAX = 64;
 
     private final AtomicInteger queued = new AtomicInteger();
@@ -94,6 +96,8 @@ final class GatewayResponse implements JsonGateway.Sink, WebGateway.Sink, Pendin
         });
     }
 
+    /// Queues a write on the event loop.
+    ///
     /// @param then receives the future of the write
     private void send(Object message, Consumer<ChannelFuture> then) {
         queued.incrementAndGet();
@@ -105,7 +109,7 @@ final class GatewayResponse implements JsonGateway.Sink, WebGateway.Sink, Pendin
                 }
             });
         } catch (RejectedExecutionException e) {
-            // The event loop has ended, and the connection with it.
+            // The event loop has stopped, so the connection is closed.
             ReferenceCountUtil.release(message);
             then.accept(context.newFailedFuture(e));
         }

@@ -29,9 +29,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Opens ports for gRPC, all with the same limits: the client port, and those of single protocols.
+/// Opens gRPC ports, all with the same limits. These are the client port and the gRPC ports of
+/// individual protocols.
 final class GrpcPorts {
-    /// etcd accepts messages of the longest request plus this.
+    /// A gRPC message may exceed `--max-request-bytes` by this many bytes, as in etcd.
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
     @Limit(of = "headers of a gRPC call", unit = Limit.Unit.BYTES)
@@ -39,14 +40,15 @@ final class GrpcPorts {
 
     private static final int FLOW_WINDOW_BYTES = 1 << 20;
 
-    /// A connection that resets more calls than this within [#RESETS_SECONDS] is closed: opening a
-    /// call and resetting it at once costs a client nothing.
+    /// A connection that resets more calls than this within [#RESETS_SECONDS] is closed. This
+    /// defends against the "rapid reset" attack: opening a call and resetting it immediately costs
+    /// a client nothing.
     private static final int RESETS_MAX = 2_000;
 
     private static final int RESETS_SECONDS = 10;
 
-    /// A connection without a call for this time is closed; clients open the next one when they
-    /// need it.
+    /// A connection that has had no call for this many minutes is closed. Clients reconnect when
+    /// they need to.
     private static final long IDLE_MINUTES_MAX = 5;
 
     private final ServerConfig config;
@@ -79,15 +81,18 @@ final class GrpcPorts {
         this.budget = InboundBudget.ofThisMachine(config.requestMaxBytes() + MESSAGE_OVERHEAD_BYTES);
     }
 
-    /// The memory for messages that have not arrived in full, on all ports together.
+    /// Returns the memory budget for partly received messages, which all ports share.
     InboundBudget budget() {
         return budget;
     }
 
-    /// @param url for error messages
-    /// @param optionalTls for clients that use TLS although the port is not encrypted; null to refuse them
-    /// @param connections null if nothing needs to know of connections
-    /// @param http null for a port with gRPC only
+    /// Opens one port and starts serving it.
+    ///
+    /// @param url the URL of the port, used only in error messages
+    /// @param optionalTls the TLS for clients that start a handshake on an unencrypted port; null
+    ///     to reject such clients
+    /// @param connections a filter that is notified when connections open and close; may be null
+    /// @param http creates the handlers for HTTP/1.1 connections; null if the port serves only gRPC
     Server open(
             String url,
             SocketAddress address,
@@ -122,8 +127,8 @@ final class GrpcPorts {
                         httpRules))
                 // No compression: a few bytes would become very many. Clients of etcd do not use it.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
-                // A connection of HTTP/1.1 never completes gRPC's handshake. ProtocolDetector and TLS limit
-                // the time of the first bytes.
+                // Disable gRPC's handshake timeout, because an HTTP/1.1 connection never completes that handshake.
+                // ProtocolDetector and the TLS handler have their own timeouts for the first bytes.
                 .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
                 .maxConnectionIdle(IDLE_MINUTES_MAX, TimeUnit.MINUTES)
                 .maxInboundMessageSize(config.requestMaxBytes() + MESSAGE_OVERHEAD_BYTES)
@@ -153,7 +158,8 @@ final class GrpcPorts {
         }
     }
 
-    /// gRPC takes the longest time for never.
+    /// Converts the ping interval to nanoseconds. Zero, which means never, becomes
+    /// `Long.MAX_VALUE`, as gRPC expects.
     private static long pingAfterNanos(Duration pingAfter) {
         return pingAfter.isZero() ? Long.MAX_VALUE : pingAfter.toNanos();
     }

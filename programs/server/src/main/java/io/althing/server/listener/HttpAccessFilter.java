@@ -20,11 +20,12 @@ import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the [HttpRules], and sends the headers that let allowed origins read responses.
+/// Rejects requests that violate the [HttpRules], and adds the CORS headers that let allowed
+/// origins read the responses.
 final class HttpAccessFilter extends ChannelDuplexHandler {
     private final HttpRules rules;
 
-    /// The origin of the current request, if it may read the response.
+    /// The origin of the current request if that origin is allowed; otherwise null.
     private @Nullable String origin;
 
     HttpAccessFilter(HttpRules rules) {

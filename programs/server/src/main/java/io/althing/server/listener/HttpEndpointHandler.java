@@ -16,9 +16,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Serves one HTTP/1.1 connection on a port that a protocol has for itself.
+/// Serves one HTTP/1.1 connection on a protocol's own port.
 final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    /// Clients of some protocols send long names and filters in the URL.
+    /// The limit is high because the clients of some protocols send long names and filters in the
+    /// URL.
     @Limit(of = "URL", unit = Limit.Unit.BYTES)
     private static final int URL_BYTES_MAX = 32 << 10;
 
@@ -31,7 +32,7 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
     private final ClientConnection client;
     private final ProtocolCounts counts;
 
-    /// The last request and its response.
+    /// The most recent request and its response; null before the first request.
     private @Nullable RouteExchange last;
 
     private HttpEndpointHandler(Consumer<HttpExchange> handler, ClientConnection client, ProtocolCounts counts) {
@@ -40,7 +41,7 @@ final class HttpEndpointHandler extends SimpleChannelInboundHandler<FullHttpRequ
         this.client = client;
     }
 
-    /// The handlers of a new connection, codecs first.
+    /// Returns the handlers for a new connection in pipeline order.
     static List<ChannelHandler> handlers(
             Channel channel,
             HttpEndpoint endpoint,

@@ -37,9 +37,11 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Serves one HTTP/1.1 connection.
+/// Serves one HTTP/1.1 connection on the client port or a metrics port. It dispatches each request
+/// to the gateway, the console, a protocol's route or a monitoring page.
 final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    /// As etcd, which responds so even if the request has a token.
+    /// The response to a gateway request whose client certificate names a user. As in etcd, the
+    /// request is rejected even if it also has a token.
     private static final String CERTIFICATE_IGNORED =
             "the certificate of this connection names a user (its common name), which "
                     + "the gateway does not take; come with a certificate without a common name, and a token\n";
@@ -55,19 +57,22 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final BooleanSupplier isCertificateIgnored;
     private final ClientMeter meter;
 
-    /// Null until this handler is added.
+    /// The traffic statistics of this connection; null until this handler is added to the pipeline.
     private @Nullable OpenConnection connection;
 
-    /// The protocol of the current request; null for the server's own pages.
+    /// The counters of the protocol that serves the current request; null for the server's own
+    /// pages.
     private @Nullable ProtocolCounts protocol;
 
     /// The response to the current request.
     private @Nullable PendingResponse open;
 
-    /// @param certificateUser the user that the client's certificate names, if certificates are
-    ///     logins; else empty
-    /// @param isCertificateIgnored whether there is such a user and the JSON gateway refuses
-    ///     requests because it would ignore the user
+    /// Creates the handler for one connection.
+    ///
+    /// @param certificateUser the user that the client's certificate names; empty if there is none
+    ///     or certificate login is disabled
+    /// @param isCertificateIgnored returns whether gateway requests must be rejected because the
+    ///     gateway would ignore the certificate's user
     HttpHandler(HttpServices services, String certificateUser, BooleanSupplier isCertificateIgnored) {
 
         this.services = services;
@@ -170,8 +175,9 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
     }
 
-    /// Returns the name of the first query parameter, or an empty text. It is not decoded, which could
-    /// fail on a route that ignores it.
+    /// Returns the name of the first query parameter, or an empty string. The name is not
+    /// URL-decoded, because a decoding error would fail even requests whose route ignores the
+    /// parameter.
     private static String firstParameter(FullHttpRequest request) {
         String query = new QueryStringDecoder(request.uri()).rawQuery();
         return query.replaceFirst("^[=&]+", "").split("[=&]", 2)[0];

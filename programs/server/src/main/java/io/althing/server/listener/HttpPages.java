@@ -28,8 +28,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The pages for monitoring: version, health, metrics, variables. Responses may come later, from
-/// another thread.
+/// Serves the pages for monitoring: version, health checks, metrics and debug variables. A response
+/// may be delivered later, from another thread.
 final class HttpPages {
     private static final String LIVE = "/livez";
     private static final List<String> READY_CHECKS =
@@ -66,7 +66,9 @@ final class HttpPages {
     private final MetricsPage metrics;
     private final EtcdMetrics etcdMetrics;
 
-    /// @param etcdMetrics counts requests for the member's health
+    /// Creates the pages of a member.
+    ///
+    /// @param etcdMetrics counts the results of health checks
     HttpPages(
             Member member, String version, MetricsPage metrics, MetricsAccess metricsAccess, EtcdMetrics etcdMetrics) {
         this.metricsAccess = metricsAccess;
@@ -76,7 +78,7 @@ final class HttpPages {
         this.metrics = metrics;
     }
 
-    /// Returns the pages, with who may read them.
+    /// Returns the routes of the pages, each with the access that it requires.
     List<? extends RoutePattern> routes() {
         return router.routes();
     }
@@ -128,9 +130,10 @@ final class HttpPages {
         reply.accept(new Page(HttpResponseStatus.OK, JSON, DebugVars.of(member.status())));
     }
 
-    /// The response of etcd's gateway, unless this one can name the nearest call.
+    /// Returns the 404 response for an unknown gateway path. It suggests a similar path if there is
+    /// one, and otherwise equals the response of etcd's gateway.
     ///
-    /// @param gateway null if it is turned off
+    /// @param gateway the JSON gateway; null if it is disabled
     static Page noSuchCall(@Nullable JsonGateway gateway, String path) {
         String body = Optional.ofNullable(gateway)
                 .flatMap(served -> served.unknownPathError(path))
@@ -148,7 +151,7 @@ final class HttpPages {
 
     private void health(QueryStringDecoder request, Consumer<Page> reply) {
         Optional<String> alarm = member.store().alarms().stream()
-                // A member that has diverged does not serve; the others are healthy.
+                // Ignore DIVERGED: the member that has diverged does not serve, and the other members are healthy.
                 .filter(each -> each.kind() != MemberAlarm.Kind.DIVERGED)
                 .map(HttpPages::name)
                 .filter(name -> !has(request, "exclude", name))
@@ -222,7 +225,8 @@ final class HttpPages {
                 name,
                 switch (name) {
                     case "linearizable_read" -> readFailure;
-                    // A restart does not help a member that waits for a quorum.
+                    // The liveness probe passes before the member has caught up, because a restart does not help a
+                    // member that waits for a quorum.
                     case "serializable_read" ->
                         root.equals(LIVE) || member.isCaughtUp()
                                 ? applyFailure()
@@ -239,14 +243,18 @@ final class HttpPages {
                 });
     }
 
-    /// A member whose apply thread is stuck still serves reads, of a state that grows old.
+    /// Returns an error text if the apply thread is stuck, and otherwise an empty string. A test
+    /// read cannot detect this, because such a member still serves reads from its stale state.
     private String applyFailure() {
         return member.metrics().applyHealth.isStuck ? "the apply thread is stuck: see event=apply_stuck" : "";
     }
 
-    /// Continues once the member has responded to a read, so that the probe of a member that hangs
-    /// times out. A refusal is a response, too: a restart does not help against overload. Nor does it
-    /// help a member that has not caught up, which holds such reads back.
+    /// Runs `next` after the member has responded to a local read, so that the probe times out if
+    /// the member hangs.
+    ///
+    /// A rejected read counts as a response, because a restart does not help against overload. The
+    /// read is skipped if the member has not caught up: it would delay the read, and a restart
+    /// would not help either.
     private void afterLocalRead(Runnable next) {
         if (member.isCaughtUp()) {
             member.readLocal(PROBE, _ -> next.run());
@@ -255,7 +263,8 @@ final class HttpPages {
         }
     }
 
-    /// Replies with the reason why a linearizable read fails; empty if it succeeds.
+    /// Performs a linearizable read. Passes the reason for its failure to `reply`, or an empty
+    /// string if it succeeds.
     private void linearizableRead(Consumer<String> reply) {
         member.read(
                 PROBE,

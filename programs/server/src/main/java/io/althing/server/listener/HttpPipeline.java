@@ -8,13 +8,14 @@ import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.util.List;
 
-/// The handlers that every connection with HTTP/1.1 has, on whichever port.
+/// Creates the Netty handlers that every HTTP/1.1 connection has, on any port.
 final class HttpPipeline {
     private HttpPipeline() {}
 
     /// Returns the handlers in the order in which they receive bytes.
     ///
-    /// @param handler gets one whole request at a time, and must respond to it or close the connection
+    /// @param handler receives one complete request at a time, and must respond to it or close the
+    ///     connection
     static List<ChannelHandler> handlers(
             Channel channel,
             HttpServerCodec codec,

@@ -8,18 +8,24 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses, on every HTTP port, the requests that one program sends as another tells it to: a browser for a web page,
-/// or a member or agent for the user who has registered a health check or begun a transaction. The latter pass the
-/// firewall of a port, and would act as its user for anonymous clients.
+/// Protects every HTTP port against forged requests, which one program sends on behalf of another
+/// party. There are two kinds:
+///
+/// - A browser sends requests for a web page.
+/// - A member or an agent sends requests for a user who has registered a health check or started a
+///   transaction. These requests come from inside the firewall, and would get the permissions that
+///   the port grants to anonymous clients.
 record HttpRules(BrowserRules browsers, BooleanSupplier isAuthOn) {
-    /// Health checks and calls to participants have one of these, whatever their users choose.
+    /// Every health check and every call to a transaction's participant carries one of these
+    /// headers. Users cannot remove them.
     private static final List<String> ON_BEHALF_HEADERS = List.of("X-Althing-Health-Check", "Althing-Transaction");
 
-    /// The pages about the health of a member, which need no user.
+    /// Matches the paths that report a member's health and need no login. Health checks may always
+    /// call them.
     private static final Pattern PROBES =
             Pattern.compile("/(health|version|v1/status/(leader|peers)|(livez|readyz)(/\\w+)?)(\\?.*)?");
 
-    /// Returns why a request is refused; null if it is not. See [BrowserRules#check].
+    /// Returns why the request is rejected, or null if it is allowed. See [BrowserRules#check].
     BrowserRules.@Nullable Denial check(HttpRequest request, SocketAddress listening, boolean isEncrypted) {
         if (ON_BEHALF_HEADERS.stream().anyMatch(request.headers()::contains)
                 && isAuthOn.getAsBoolean()

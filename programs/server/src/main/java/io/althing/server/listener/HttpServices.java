@@ -14,14 +14,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a port serves over HTTP/1.1.
+/// The services that a port offers over HTTP/1.1.
 ///
-/// @param gateway null where it is not served
-/// @param isGatewayPath whether a path belongs to the gateway, also where that is off
-/// @param console null where it is not served
-/// @param router has the routes of protocols
-/// @param isCaughtUp whether the member has applied what was committed when it started, which
-///     routes need
+/// @param gateway the JSON gateway; null if this port does not serve it
+/// @param isGatewayPath tests whether a path belongs to the gateway, even if the gateway is
+///     disabled
+/// @param console the web console; null if this port does not serve it
+/// @param router the HTTP routes of the protocols
+/// @param isCaughtUp returns whether the member has applied all entries that were committed when it
+///     started. The protocols' routes are unavailable until then.
 record HttpServices(
         HttpPages pages,
         @Nullable JsonGateway gateway,
@@ -31,13 +32,14 @@ record HttpServices(
         BooleanSupplier isCaughtUp,
         UserMeters userMeters,
         ProtocolTraffic traffic) {
-    /// For a port of monitoring: the same pages, and no access to data.
+    /// Returns the services for a metrics port, which has the same monitoring pages but no access
+    /// to data.
     HttpServices onlyPages() {
         return new HttpServices(
                 pages, null, isGatewayPath, null, new HttpRouter<>(List.of()), () -> false, userMeters, traffic);
     }
 
-    /// Returns the routes that belong to no protocol.
+    /// Returns the routes of the monitoring pages and the console, which belong to no protocol.
     Stream<DeclaredRoute> ownRoutes() {
         Stream<? extends RoutePattern> ofConsole = console == null ? Stream.of() : console.routes().stream();
         return Stream.concat(pages.routes().stream(), ofConsole).map(route -> route.declaredBy("server"));

@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the requests of routes that accept longer bodies than the port does. It stands in front
-/// of [RequestAggregator], which would copy such a body again and again on the event loop. The bytes
-/// count for the connection's memory like those of any request, and after its end until they
-/// are released.
+/// Collects large request bodies for the routes whose size limit is higher than the port's limit.
+/// It comes before [RequestAggregator] in the pipeline, because the aggregator would copy such a
+/// body repeatedly on the event loop.
+///
+/// The body counts towards the connection's memory like any other request. If the connection
+/// closes, the body stays counted until it is released.
 final class LongBodyCollector extends ChannelInboundHandlerAdapter {
     private static final int BLOCK_BYTES = 64 << 10;
 
@@ -54,7 +56,9 @@ final class LongBodyCollector extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// A body without a declared length has the usual limit. So has gRPC-Web: no route gets it.
+    /// Returns whether the request's body exceeds the port's limit but is within the limit of its
+    /// route. Returns false for a body without a declared length, and for gRPC-Web requests, which
+    /// never reach a route.
     private boolean isLong(HttpRequest request) {
         long length = request.decoderResult().isSuccess() ? HttpUtil.getContentLength(request, 0L) : 0;
         return length > usualBytesMax

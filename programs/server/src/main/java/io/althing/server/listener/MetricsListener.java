@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// A port for monitoring: pages over HTTP/1.1, without access to the data.
+/// A metrics port. It serves the monitoring pages over HTTP/1.1 and gives no access to the data.
 final class MetricsListener implements AutoCloseable {
     private static final int BODY_BYTES_MAX = 8 << 10;
 
@@ -25,7 +25,10 @@ final class MetricsListener implements AutoCloseable {
         this.channel = channel;
     }
 
-    /// @param tls null for plain HTTP; else that of the client port, which closes it
+    /// Opens the port.
+    ///
+    /// @param tls the TLS of the client port, or null for plain HTTP; this listener does not close
+    ///     it
     static MetricsListener open(
             EventLoopGroup loops,
             Peer.Endpoint endpoint,

@@ -16,8 +16,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// TLS for ports that accept clients with and without it. Loaded only if there is such a port: most members
-/// never need it.
+/// Provides TLS for ports that accept both encrypted and unencrypted connections. It is loaded
+/// lazily, because most members never need it. If no certificate is configured, it uses a
+/// self-signed one.
 final class OptionalTls implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(OptionalTls.class.getName());
     private static final byte HANDSHAKE = 22;
@@ -32,8 +33,8 @@ final class OptionalTls implements AutoCloseable {
         this.config = config;
     }
 
-    /// Begins to load TLS. That takes a second of CPU time: on a busy machine, the first clients would give up
-    /// their handshakes.
+    /// Starts loading TLS in the background. Loading takes a second of CPU time, so on a busy
+    /// machine the handshakes of the first clients would otherwise time out.
     synchronized void prepare() {
         if (!isClosed) {
             Background.logFailure(open());
@@ -62,7 +63,8 @@ final class OptionalTls implements AutoCloseable {
         }
     }
 
-    /// The files that `--auto-tls` uses, too.
+    /// Returns the options for a self-signed certificate, which is stored in the same files as for
+    /// `--auto-tls`.
     private TlsOptions selfSigned() {
         var folder = config.dataDirectory().resolve("fixtures").resolve("client");
         var files = new TlsOptions.KeyFiles(folder.resolve("cert.pem"), folder.resolve("key.pem"));
@@ -70,7 +72,8 @@ final class OptionalTls implements AutoCloseable {
         return new TlsOptions(files, files, null, signing, TlsOptions.Protocols.DEFAULT);
     }
 
-    /// Returns the first handler of a new connection. It leaves once the client has begun.
+    /// Returns the first handler for a new connection. The handler adds TLS if the client starts a
+    /// handshake, and then removes itself.
     ChannelHandler detector() {
         return new Detector();
     }
@@ -81,7 +84,7 @@ final class OptionalTls implements AutoCloseable {
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
             if (isOpening) {
-                // A client that waits for the server's answer has sent less.
+                // A real client sends far less before it waits for the server's part of the handshake.
                 if (in.readableBytes() > HELLO_BYTES_MAX) {
                     Channels.close(context);
                 }
@@ -98,7 +101,7 @@ final class OptionalTls implements AutoCloseable {
                                     Channels.close(context);
                                 } else if (!context.isRemoved()) {
                                     context.pipeline().addAfter(context.name(), null, tls.handshakeHandler());
-                                    // Passes on what was received.
+                                    // Removing this decoder passes the buffered bytes to the next handler.
                                     context.pipeline().remove(this);
                                 }
                             },
@@ -106,7 +109,8 @@ final class OptionalTls implements AutoCloseable {
         }
     }
 
-    /// Waits for files that are being written.
+    /// Releases the TLS resources. If TLS is still being loaded, waits for that first, because
+    /// certificate files may be being written.
     @Override
     public synchronized void close() {
         isClosed = true;

@@ -1,14 +1,14 @@
 package io.althing.server.listener;
 
-/// The response to the current request of an HTTP/1.1 connection. The next request waits for its
-/// end.
+/// The response to the current request of an HTTP/1.1 connection. The next request is not processed
+/// until this response has ended.
 interface PendingResponse {
-    /// Whether the response has been written.
+    /// Returns whether the response has been written completely.
     boolean isOver();
 
-    /// The connection can take more bytes.
+    /// Notifies the response that the connection is writable again.
     void resume();
 
-    /// The client has disconnected.
+    /// Notifies the response that the client has disconnected.
     void cancel();
 }

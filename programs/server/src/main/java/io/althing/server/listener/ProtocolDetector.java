@@ -28,14 +28,15 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Selects the handler by the first bytes of a connection: gRPC for the preface of HTTP/2, the
-/// pages for a request line of HTTP/1; others are closed. With TLS this happens after the
-/// handshake.
+/// Detects the protocol of a connection from its first bytes, and installs the matching handlers.
+/// The HTTP/2 preface selects gRPC, and an HTTP/1 request line selects [HttpHandler]. Any other
+/// connection is closed. With TLS, the detection happens after the handshake.
 final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegotiator {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final long SILENCE_SECONDS_MAX = 10;
 
-    /// The longest request in JSON: etcd's limit, in base64, with the rest around it.
+    /// The maximum size of a request body. It has room for etcd's largest request, encoded in
+    /// base64 and wrapped in JSON.
     @Limit(of = "body of an HTTP request on the client port", unit = Limit.Unit.BYTES, beyond = "status 413")
     private static final int BODY_BYTES_MAX = 4 << 20;
 
@@ -54,17 +55,23 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
     private final ConnectionLimits connectionLimits;
     private final HttpRules httpRules;
 
-    /// Makes the handler of one HTTP/1.1 connection.
+    /// Creates the handler for one HTTP/1.1 connection.
     interface HttpHandlerFactory {
-        /// @param user the user that the client's certificate names, if certificates are logins;
-        ///     else empty
+        /// Creates a handler.
+        ///
+        /// @param user the user that the client's certificate names; empty if there is none or
+        ///     certificate login is disabled
         HttpHandler create(String user);
     }
 
-    /// @param httpHandlerFactory null for a port with gRPC only
-    /// @param tls null if connections are not encrypted, or need not be
-    /// @param optionalTls for clients that use TLS where they need not; null to refuse them
-    /// @param isCertificateLogin whether a client's certificate is a login
+    /// Creates the detector for one port.
+    ///
+    /// @param httpHandlerFactory creates the HTTP/1.1 handlers; null if the port serves only gRPC
+    /// @param tls the TLS that every connection must use; null if the port does not require TLS
+    /// @param optionalTls the TLS for clients that start a handshake although the port does not
+    ///     require one; null to reject such clients
+    /// @param isCertificateLogin whether a client's certificate logs the client in as the user that
+    ///     it names
     ProtocolDetector(
             InternalProtocolNegotiator.ProtocolNegotiator grpc,
             @Nullable HttpHandlerFactory httpHandlerFactory,
@@ -154,9 +161,9 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
             }
         }
 
-        /// Inserts the handlers behind this one, repeats the event of the negotiation for them, and
-        /// passes the bytes on. They must be in front of the handler of gRPC's transport that holds
-        /// back all writes until its negotiation is done.
+        /// Replaces this handler with the given handlers, and passes them the saved negotiation
+        /// event and the buffered bytes. They are inserted at this position because they must come
+        /// before the gRPC handler that buffers all writes until gRPC's negotiation is complete.
         private void replaceWith(ChannelHandlerContext context, List<ChannelHandler> handlers) {
             String before = context.name();
             for (ChannelHandler handler : handlers) {
@@ -183,14 +190,15 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
 
         private void refuse(ChannelHandlerContext context, byte first) {
             if (first == TLS_HANDSHAKE && tls == null) {
-                // Not encrypted, so that clients report that this port has no TLS.
+                // Answer in plain text, so that the client's error shows that this port does not use TLS.
                 context.writeAndFlush(Unpooled.wrappedBuffer(NO_TLS)).addListener(ChannelFutureListener.CLOSE);
             } else {
                 Channels.close(context);
             }
         }
 
-        /// gRPC starts its negotiation with this event, which waits until the protocol is known.
+        /// Saves the event with which gRPC starts its negotiation. The event is passed on once the
+        /// protocol is known.
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof ProtocolNegotiationEvent begun) {

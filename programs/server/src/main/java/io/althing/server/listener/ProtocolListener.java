@@ -43,8 +43,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The ports that protocols have besides the client port, with the certificates and the connection
-/// limits of the client port. Clients wait until [#serve] is called.
+/// Opens the protocols' own TCP, HTTP and UDP ports. They share the certificates and the connection
+/// limits of the client port. No connection is accepted until [#serve] is called.
 final class ProtocolListener {
     private static final long CLOSE_MILLIS_MAX = 500;
 
@@ -63,8 +63,11 @@ final class ProtocolListener {
     private final Map<String, List<Channel>> ports = new TreeMap<>();
     private final Map<String, ChannelGroup> connections = new TreeMap<>();
 
-    /// @param tls null if no port is encrypted
-    /// @param isCertificateLogin whether a client's certificate is a login
+    /// Creates a listener that has no open ports yet.
+    ///
+    /// @param tls the TLS of the client port; null if no port is encrypted
+    /// @param isCertificateLogin whether a client's certificate logs the client in as the user that
+    ///     it names
     ProtocolListener(
             EventLoopGroup loops,
             @Nullable ClientTls tls,
@@ -80,7 +83,7 @@ final class ProtocolListener {
         this.httpRules = httpRules;
     }
 
-    /// Opens all ports of a protocol, without accepting connections.
+    /// Binds all ports of a protocol, but does not accept connections yet.
     void open(RunningProtocol running, RunningProtocols protocols) throws IOException {
         ProtocolCounts counts = protocols.traffic().of(running.name());
         List<Channel> opened = ports.computeIfAbsent(running.name(), any -> new ArrayList<>());
@@ -135,9 +138,13 @@ final class ProtocolListener {
         return Stream.concat(tcp, http).toList();
     }
 
-    /// Counts the bytes that a protocol's decoder collects until it has a message, and all bytes for
-    /// the user. With HTTP each exchange does the latter: a connection can have several users. Each
-    /// message is a request; without a decoder, each read is.
+    /// Returns the handlers of a TCP protocol with three counters added:
+    ///
+    /// - The bytes that the decoder buffers until it has a message count towards the connection's
+    ///   memory.
+    /// - All bytes count towards the user's traffic. HTTP counts these per request instead, because
+    ///   one connection can have several users.
+    /// - Each decoded message counts as a request. If there is no decoder, each read does.
     private static List<ChannelHandler> counted(
             Channel channel, ClientMeter meter, ProtocolCounts counts, List<ChannelHandler> handlers) {
         channel.attr(TcpEndpoint.HELD_MEMORY).set(FlowControl.of(channel)::hold);
@@ -219,13 +226,13 @@ final class ProtocolListener {
         return binding.channel();
     }
 
-    /// Accepts connections and datagrams from now on.
+    /// Starts accepting connections and datagrams on all ports.
     void serve() {
         ports.values().forEach(opened -> opened.forEach(port -> port.config().setAutoRead(true)));
     }
 
-    /// The addresses where a protocol listens, in the order of its endpoints; empty for a protocol
-    /// without ports.
+    /// Returns the addresses on which a protocol listens, in the order of its endpoints. The list
+    /// is empty if the protocol has no ports.
     List<InetSocketAddress> addresses(String protocol) {
         return ports.getOrDefault(protocol, List.of()).stream()
                 .map(Channel::localAddress)
@@ -233,12 +240,12 @@ final class ProtocolListener {
                 .toList();
     }
 
-    /// Refuses new connections.
+    /// Closes the listening sockets. Existing connections stay open.
     void closePorts() {
         ports.values().forEach(opened -> opened.forEach(port -> port.close().awaitUninterruptibly()));
     }
 
-    /// Closes the connections, after what has been written to them.
+    /// Closes all connections, after the writes that were issued to them before.
     void closeConnections() {
         connections.values().forEach(open -> open.close().awaitUninterruptibly(CLOSE_MILLIS_MAX));
     }

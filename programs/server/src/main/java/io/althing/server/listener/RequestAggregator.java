@@ -16,15 +16,21 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/// Collects whole requests. One that is too long ends its connection: Netty's own response would
-/// keep the connection and read the whole body. The connection stays open for some seconds, as the
-/// system of a client that is still sending discards the response when the connection is closed.
+/// Aggregates the parts of an HTTP request into a complete request, and rejects a request that is
+/// too large.
+///
+/// Such a request gets status 413 and its connection is closed, whereas Netty's default would keep
+/// the connection and read the whole body. The close is delayed by a few seconds, because the
+/// operating system of a client that is still sending would otherwise discard the response.
 final class RequestAggregator extends HttpObjectAggregator {
     private static final int CLOSE_AFTER_SECONDS = 5;
 
     private final String refusalJson;
 
-    /// @param refusalJson the body of the response to a longer request; empty for none
+    /// Creates an aggregator for bodies of at most `bodyBytesMax`.
+    ///
+    /// @param refusalJson the body of the response to a request that is too large; empty for no
+    ///     body
     RequestAggregator(int bodyBytesMax, String refusalJson) {
         super(bodyBytesMax);
         this.refusalJson = refusalJson;

@@ -17,7 +17,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A request to the route of a protocol, and its one response.
+/// One HTTP request to a protocol's route, and its response. Only the first response is sent.
 final class RouteExchange implements HttpExchange, PendingResponse {
     private final ChannelHandlerContext context;
     private final FullHttpRequest request;
@@ -58,14 +58,15 @@ final class RouteExchange implements HttpExchange, PendingResponse {
         client.meter().transferred(response.content().readableBytes());
         long pauseNanos = client.meter().pauseNanos();
         try {
-            // On the event loop even if this is it: responses keep the order of their requests.
+            // Queue the write even when called on the event loop, so that responses keep the order of their
+            // requests.
             if (pauseNanos == 0) {
                 context.executor().execute(() -> write(response));
             } else {
                 Background.schedule(context.executor(), () -> write(response), pauseNanos, TimeUnit.NANOSECONDS);
             }
         } catch (RejectedExecutionException _) {
-            // The event loop has ended, and the connection with it.
+            // The event loop has stopped, so the connection is closed.
             response.release();
         }
     }

@@ -32,11 +32,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The protocols that a member serves, and what they share.
+/// The protocols that are running on a member, and the objects that they share: the context, the
+/// JSON gateway and the traffic statistics.
 public final class RunningProtocols implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(RunningProtocols.class.getName());
 
-    /// A protocol that has started, and how it is configured.
+    /// A protocol that has been started, with its configuration.
     record RunningProtocol(EnabledProtocol configured, Protocol protocol, List<GrpcEndpoint> grpcEndpoints) {
         String name() {
             return configured.name();
@@ -65,9 +66,10 @@ public final class RunningProtocols implements AutoCloseable {
         Background.scheduleAtFixedRate(context.timers(), traffic::sample, 0, 1, TimeUnit.SECONDS);
     }
 
-    /// Starts protocols, one after the other; the built-in ones first.
+    /// Starts the enabled protocols one after another, the built-in protocols first.
     ///
-    /// @throws MemberStartException if one of them cannot run here; none is left running
+    /// @throws MemberStartException if a protocol cannot start; all protocols are stopped again in
+    ///     that case
     public static RunningProtocols start(Member member, ProtocolOptions options, List<EnabledProtocol> enabled)
             throws MemberStartException {
         ProtocolContext context = new ProtocolContext(member, options);
@@ -101,8 +103,9 @@ public final class RunningProtocols implements AutoCloseable {
         return protocols;
     }
 
-    /// Each gRPC method needs a declared permission. The gateway gets all requests below the first part of its
-    /// paths, so such a route would get none.
+    /// Checks that every gRPC method declares a permission, and that the gateway hides no HTTP
+    /// route. The gateway receives every request whose first path segment is one of its own, so a
+    /// route below such a segment could never be reached.
     private void checkRoutes() throws MemberStartException {
         Set<String> declared = protocols()
                 .flatMap(each -> each.requestAccess().keySet().stream())
@@ -125,7 +128,8 @@ public final class RunningProtocols implements AutoCloseable {
         }
     }
 
-    /// Returns gRPC services whose calls count for their users.
+    /// Wraps gRPC services with the interceptors that handle errors and count each call towards its
+    /// user's usage.
     List<ServerServiceDefinition> metered(List<ServerServiceDefinition> plain) {
         var usage = new UsageInterceptor(context.userMeters(), context.timers());
         return plain.stream()
@@ -149,12 +153,12 @@ public final class RunningProtocols implements AutoCloseable {
         return all;
     }
 
-    /// The gRPC services of all protocols on the client port.
+    /// Returns the gRPC services that the protocols offer on the client port.
     List<ServerServiceDefinition> services() {
         return services;
     }
 
-    /// The gRPC services on all ports.
+    /// Returns the gRPC services of all ports, including the protocols' own ports.
     List<ServerServiceDefinition> allServices() {
         return Stream.concat(
                         services.stream(),
@@ -164,12 +168,13 @@ public final class RunningProtocols implements AutoCloseable {
                 .toList();
     }
 
-    /// The same services as JSON over HTTP/1.1.
+    /// Returns the gateway that serves the client port's gRPC services as JSON over HTTP/1.1.
     JsonGateway gateway() {
         return gateway;
     }
 
-    /// Longer paths come first: the first route that serves a path is the right one.
+    /// Returns a router for the protocols' HTTP routes on the client port. Longer paths come first,
+    /// because the first matching route wins.
     HttpRouter<HttpRoute> httpRouter() {
         return new HttpRouter<>(protocols()
                 .flatMap(protocol -> protocol.httpRoutes().stream())
@@ -182,7 +187,8 @@ public final class RunningProtocols implements AutoCloseable {
         return context;
     }
 
-    /// Returns the routes of all protocols, those of HTTP in the order in which they match.
+    /// Returns the routes of all protocols. A protocol's HTTP routes are listed in the order in
+    /// which they are matched.
     List<DeclaredRoute> declaredRoutes() {
         List<DeclaredRoute> routes = new ArrayList<>();
         for (RunningProtocol each : all) {
@@ -207,12 +213,12 @@ public final class RunningProtocols implements AutoCloseable {
                 .toList();
     }
 
-    /// See [ProtocolContext#modulesReady].
+    /// Returns the future of [ProtocolContext#modulesReady].
     public CompletableFuture<Void> modulesReady() {
         return context.modulesReady();
     }
 
-    /// Recent activity of the member in JSON; empty if no protocol reports it.
+    /// Returns the recent activity of the member as JSON, or `{}` if no protocol reports any.
     String activityJson() {
         return protocols()
                 .filter(ActivitySource.class::isInstance)
@@ -221,14 +227,16 @@ public final class RunningProtocols implements AutoCloseable {
                 .orElse("{}");
     }
 
-    /// Tells clients to go to another member, before their connections are closed.
+    /// Asks clients to switch to another member. Call this method before their connections are
+    /// closed.
     public void drain() {
         protocols().forEach(Protocol::deregister);
         context.drain();
         protocols().forEach(Protocol::drain);
     }
 
-    /// Closes the protocols, the last one first. Their ports are closed before.
+    /// Closes the protocols in the reverse order of their start. Their ports must have been closed
+    /// already.
     @Override
     public void close() {
         gateway.close();

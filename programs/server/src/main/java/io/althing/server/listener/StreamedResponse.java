@@ -39,11 +39,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/// A response in parts: chunks of HTTP/1.1, or messages of a WebSocket (RFC 6455).
+/// A streaming HTTP response, which is sent as HTTP/1.1 chunks or as WebSocket messages (RFC 6455).
 final class StreamedResponse implements HttpStream {
     private static final String WEB_SOCKET_GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
-    /// Clients send only pings and the end.
+    /// The maximum size of a WebSocket frame from the client. It is small because clients send only
+    /// ping and close frames.
     private static final int FRAME_BYTES_MAX = 1 << 10;
 
     private final ChannelHandlerContext context;
@@ -79,7 +80,8 @@ final class StreamedResponse implements HttpStream {
         });
     }
 
-    /// The response never ends for the handlers of HTTP, so they pass on no further request.
+    /// Switches the connection to the WebSocket protocol. The HTTP handlers never see the end of
+    /// this response, so they pass on no further request.
     private void upgrade(String key) {
         ChannelPipeline pipeline = context.pipeline();
         if (!context.channel().isActive()) {
@@ -176,7 +178,8 @@ final class StreamedResponse implements HttpStream {
         return closed;
     }
 
-    /// Returns false if the event loop has ended, and the connection with it.
+    /// Queues a task on the event loop. Returns false if the event loop has stopped, which means
+    /// that the connection is closed.
     private boolean onEventLoop(Runnable task) {
         try {
             context.executor().execute(task);

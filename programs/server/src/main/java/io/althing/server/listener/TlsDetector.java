@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The first handler of a connection on a port that has no TLS of its own: adds TLS if the client
-/// begins with a handshake.
+/// The first handler of a connection on a port where TLS is optional. It adds a TLS handler if the
+/// client starts with a handshake.
 final class TlsDetector extends ByteToMessageDecoder {
     private static final byte HANDSHAKE = 22;
 
@@ -21,7 +21,9 @@ final class TlsDetector extends ByteToMessageDecoder {
     private final Function<Boolean, ConnectionStart> starts;
     private @Nullable Future<?> timeout;
 
-    /// @param starts makes the next handler, for a connection with or without TLS
+    /// Creates the detector for one connection.
+    ///
+    /// @param starts creates the next handler; its argument says whether the connection uses TLS
     TlsDetector(Supplier<ChannelHandler> handshakes, Function<Boolean, ConnectionStart> starts) {
         this.handshakes = handshakes;
         this.starts = starts;
@@ -41,7 +43,7 @@ final class TlsDetector extends ByteToMessageDecoder {
         }
         context.pipeline().addLast(starts.apply(isEncrypted));
         context.fireChannelActive();
-        // Passes on what was received.
+        // Removing this decoder passes the buffered bytes to the next handler.
         context.pipeline().remove(this);
     }
 

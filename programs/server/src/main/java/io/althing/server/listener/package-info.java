@@ -1,4 +1,5 @@
-/// The ports for clients and monitoring, with gRPC and HTTP on them.
+/// The network ports for clients and monitoring systems: the client port, which serves gRPC and
+/// HTTP/1.1, the metrics ports, and the ports of individual protocols.
 @NullMarked
 package io.althing.server.listener;
 

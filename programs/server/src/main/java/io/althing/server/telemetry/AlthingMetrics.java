@@ -30,8 +30,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Metrics that etcd has no name for: queues, and where the time of requests goes. docs/operate/metrics.md
-/// has a line for each, and what to do about it.
+/// Writes the metrics that etcd has no equivalent for, such as queue lengths and the latency of
+/// each stage of a write. docs/operate/metrics.md explains each metric and how to react to it.
 public final class AlthingMetrics implements MetricsSource {
     private final Member member;
     private final NettyPeerNetwork network;
@@ -41,7 +41,10 @@ public final class AlthingMetrics implements MetricsSource {
     private final List<PlaintextListener> plaintext;
     private final int featureLevelMax;
 
-    /// @param certificates when the current ones expire, by side: `client` or `peer`
+    /// Creates the metrics of a member.
+    ///
+    /// @param certificates supplies the time when the current certificates expire, under the keys
+    ///     `client` and `peer`
     public AlthingMetrics(
             Member member,
             NettyPeerNetwork network,
@@ -255,7 +258,7 @@ public final class AlthingMetrics implements MetricsSource {
             out.gauge("althing_disk_free_bytes", "Free space on the disk of a directory: data or journal.");
             all.forEach(each -> out.sample(each.freeBytes(), "directory", each.directory()));
         } catch (IOException _) {
-            // Left out; errors of the disk are reported where the member writes.
+            // Omit this metric. Disk errors are reported by the code that writes to the disk.
         }
     }
 }

@@ -4,7 +4,7 @@ import io.althing.node.metrics.ArchiveMetrics;
 import io.althing.platform.metrics.MetricsSource;
 import io.althing.platform.metrics.PrometheusText;
 
-/// Metrics of the backups that this member makes; none if it makes none.
+/// Writes the metrics of this member's backups. Writes nothing if no backup is configured.
 public record BackupMetrics(ArchiveMetrics backup) implements MetricsSource {
     private static final double MILLIS = 1000;
 

@@ -9,15 +9,15 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryUsage;
 
-/// The page `/debug/vars`: the variables that etcd publishes, under Go's names, as far as a JVM has
-/// equivalents.
+/// Builds the page `/debug/vars`. It has those of etcd's debug variables that have an equivalent in
+/// a JVM, under their Go names.
 public final class DebugVars {
     private DebugVars() {}
 
     public static String of(MemberStatus status) {
         JsonObject vars = new JsonObject();
         JsonArray program = new JsonArray();
-        // Without arguments: every client that reaches the port can read this page.
+        // Omit the arguments, because every client that can reach the port can read this page.
         program.add("althing");
         vars.add("cmdline", program);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {

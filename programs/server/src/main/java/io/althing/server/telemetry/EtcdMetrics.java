@@ -17,10 +17,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
-/// Metrics of the member under the names that etcd's dashboards and alerts look for.
+/// Writes the member's metrics under etcd's names, so that dashboards and alerts for etcd keep
+/// working.
 public final class EtcdMetrics implements MetricsSource {
-    /// Names and stages of the feature gates of etcd 3.6. They select variants of etcd's own code,
-    /// so none has an effect here.
+    /// The names and maturity stages of the feature gates of etcd 3.6. They switch parts of etcd's
+    /// own code, so all are reported as disabled.
     private static final Map<String, String> FEATURE_GATES = new TreeMap<>(Map.of(
             "AllAlpha", "ALPHA",
             "AllBeta", "BETA",
@@ -46,7 +47,7 @@ public final class EtcdMetrics implements MetricsSource {
         this.quotaBytes = storageQuota.bytesMax();
     }
 
-    /// Counts a request for the member's health by its result.
+    /// Counts a health check as a success or a failure.
     public void countHealthCheck(boolean isHealthy) {
         (isHealthy ? healthy : unhealthy).increment();
     }
@@ -140,7 +141,7 @@ public final class EtcdMetrics implements MetricsSource {
         oldNames(out, size.fileBytes(), nodeMetrics);
     }
 
-    /// The names in etcd 3.4, which older dashboards use.
+    /// Writes some metrics again under their names in etcd 3.4, which older dashboards use.
     private static void oldNames(PrometheusText out, long fileBytes, NodeMetrics nodeMetrics) {
         out.gauge("etcd_debugging_mvcc_db_total_size_in_bytes", "As etcd_mvcc_db_total_size_in_bytes.")
                 .sample(fileBytes);
@@ -237,6 +238,8 @@ public final class EtcdMetrics implements MetricsSource {
         member.members().forEach(each -> out.sample(1, "Local", self, "Remote", Long.toHexString(each.id())));
     }
 
+    /// Writes the metrics of snapshot transfers in one direction, for each peer.
+    ///
     /// @param direction `send` or `receive`
     private static void snapshots(
             PrometheusText out, String direction, String label, Map<MemberId, PeerTransferMetrics> peers) {

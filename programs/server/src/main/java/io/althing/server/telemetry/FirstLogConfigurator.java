@@ -14,20 +14,22 @@ import ch.qos.logback.core.status.NopStatusListener;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Configures the log until [LogSetup] has read the flags: text on the standard error. Logback finds
-/// this class as a service. To interpret the same configuration as XML takes a starting member a
-/// twentieth of its CPU time.
+/// The initial log configuration, which writes text to standard error until [LogSetup] applies the
+/// flags. Logback finds this class through the service loader. It is written in Java because
+/// interpreting the same configuration as XML would take a twentieth of the CPU time of a member's
+/// start.
 ///
-/// If an application that contains a member has a configuration file of Logback, that file counts.
+/// If an application embeds a member and has its own Logback configuration file, that file is used
+/// instead.
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_NORMAL_PRIORITY)
 public final class FirstLogConfigurator extends ContextAwareBase implements Configurator {
     static final String APPENDER = "STDERR";
 
-    /// The rest of a message is left out: values from clients can have megabytes.
+    /// Longer log messages are truncated, because values from clients can be megabytes long.
     static final int MESSAGE_LENGTH_MAX = 8_192;
 
-    /// An event is one line: values from clients must not look like another one, or control a
-    /// terminal.
+    /// The format of a log line. Control characters are replaced, so that a value from a client can
+    /// neither forge another log line nor control a terminal.
     private static final String PATTERN = "time=%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} level=%level logger=%logger{0} "
             + "%replace(%.-" + MESSAGE_LENGTH_MAX + "msg){'[\\p{Cntrl}\\u0080-\\u009f\\u2028\\u2029]', '?'}%n";
 
@@ -36,19 +38,21 @@ public final class FirstLogConfigurator extends ContextAwareBase implements Conf
             Level.WARN,
             "io.grpc",
             Level.WARN,
-            // Reports every call that is refused for its size.
+            // This logger would report every call that is rejected for its size.
             "io.grpc.netty.NettyServerStream",
             Level.ERROR,
-            // Logs a stack trace for each call that a client ends in the middle, or against the rules of HTTP/2.
+            // This logger would print a stack trace for each call that a client aborts or that violates HTTP/2.
             "io.grpc.netty.NettyServerHandler",
             Level.ERROR,
-            // Warns if there is no network card; the random number that replaces its address is as good.
+            // This logger would warn if there is no network card. The random number that replaces the MAC address
+            // works just as well.
             "io.netty.util.internal.MacAddressUtil",
             Level.ERROR,
-            // Reports for each connection over a Unix socket that it has no options of TCP.
+            // This logger would report for every Unix socket connection that it has no TCP options.
             "io.netty.bootstrap.ServerBootstrap",
             Level.ERROR,
-            // At lower levels, they log keys to a bucket and all objects.
+            // At lower levels, these libraries would log the credentials of a bucket and the content of all
+            // objects.
             "software.amazon.awssdk",
             Level.WARN,
             "org.apache.hc",

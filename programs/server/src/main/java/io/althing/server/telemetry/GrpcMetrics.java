@@ -23,10 +23,11 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the calls of clients over gRPC, under the names that etcd took from Go's library.
+/// Counts the gRPC calls of clients. The metrics have the names that etcd has inherited from Go's
+/// gRPC library.
 ///
-/// Clients cannot create any number of labels: all unknown methods have one, and so have client
-/// versions beyond a few.
+/// Clients cannot create an unbounded number of label values. All unknown methods share the label
+/// `unknown`, and so do all client versions after the first 16.
 public final class GrpcMetrics extends ServerStreamTracer.Factory implements MetricsSource {
     private static final Metadata.Key<String> CLIENT_VERSION =
             Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
@@ -42,10 +43,12 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
         final LongAdder sent = new LongAdder();
         final LongAdder[] handled = new LongAdder[Status.Code.values().length];
 
-        /// Whether the method reads or writes data. The time of these calls is always measured.
+        /// Whether this is a unary method of etcd's KV service. The latency of these calls is
+        /// measured even without extensive metrics.
         final boolean isRequest;
 
-        /// Counts messages that gRPC does not see.
+        /// The marshaller that combines response messages, if the method has one. It counts the
+        /// messages that gRPC's own counters miss.
         final @Nullable CoalescingMarshaller<?> joined;
 
         final Histogram succeeded = Histogram.doubling(0.0005, 16);
@@ -99,7 +102,9 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
     private final Map<String, LongAdder> unaryByVersion = new ConcurrentSkipListMap<>();
     private final Map<String, LongAdder> streamsByVersion = new ConcurrentSkipListMap<>();
 
-    /// @param isExtensive whether the time of all calls is measured
+    /// Creates the counters for all methods of the given services.
+    ///
+    /// @param isExtensive whether the latency of all calls is measured
     public GrpcMetrics(List<ServerServiceDefinition> services, ProtocolTraffic traffic, boolean isExtensive) {
         this.isExtensive = isExtensive;
         for (ServerServiceDefinition service : services) {
@@ -246,7 +251,8 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
         byType.forEach((type, count) -> out.sample(count, "grpc_type", type));
     }
 
-    /// Status codes that have occurred, and OK, so that its rate has a start.
+    /// Writes a method's count for each status code that has occurred. `OK` is always written, so
+    /// that its rate can be computed from the start.
     private static void handled(PrometheusText out, Method method) {
         for (Status.Code code : Status.Code.values()) {
             long count = method.handled[code.ordinal()].sum();
@@ -259,7 +265,7 @@ public final class GrpcMetrics extends ServerStreamTracer.Factory implements Met
         }
     }
 
-    /// The name in Go: `DeadlineExceeded`.
+    /// Returns Go's name for a status code, such as `DeadlineExceeded`.
     private static String goName(Status.Code code) {
         if (code == Status.Code.OK) {
             return "OK";

@@ -14,18 +14,20 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Log lines as JSON, one object per line. Each `key=value` becomes a member of the object; the
-/// rest is its `message`.
+/// Encodes each log event as a JSON object on one line. If the message starts with `event=`, each
+/// `key=value` pair becomes a field. Any other message is put into the field `message`.
 final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    /// Values may contain spaces: they end where the next key begins.
+    /// Matches one `key=value` pair. A value may contain spaces, and ends where the next key
+    /// begins.
     private static final Pattern FIELD =
             Pattern.compile("(\\w+)=(?:\"(.*?)\"|(.*?))(?=\\s+\\w+=|\\s*$)", Pattern.DOTALL);
 
-    /// Fields always have the same type: some ids in hexadecimal look like numbers.
+    /// Matches the keys whose values are written as JSON numbers. The key decides the type, because
+    /// some hexadecimal ids look like numbers.
     private static final Pattern NUMBERS = Pattern.compile("term|revision|not_told|open|at_most|.*_(ms|bytes)");
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,18}");
@@ -89,7 +91,8 @@ final class JsonLogEncoder extends EncoderBase<ILoggingEvent> {
         return line.append("}\n").toString();
     }
 
-    /// Control characters are escaped, too: they could end the line or control a terminal.
+    /// Appends the text as a JSON string. Control characters are escaped, because they could end
+    /// the line or control a terminal.
     private static void quote(String text, StringBuilder out) {
         out.append('"');
         for (int i = 0; i < text.length(); i++) {

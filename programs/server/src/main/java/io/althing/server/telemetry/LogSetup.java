@@ -17,12 +17,15 @@ import java.util.function.LongSupplier;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/// Configures the log by the flags of a member. Before that, [FirstLogConfigurator] does.
+/// Configures logging according to a member's flags. Until then, the configuration of
+/// [FirstLogConfigurator] applies.
 public final class LogSetup {
     private LogSetup() {}
 
-    /// @param term the current term of the member; 0 before it has started
-    /// @throws UsageException if a file cannot be written to
+    /// Sets the level, the format and the destinations of the log.
+    ///
+    /// @param term supplies the member's current Raft term, or 0 before the member has started
+    /// @throws UsageException if a log file is not writable
     public static void configure(LogOptions options, String member, LongSupplier term) throws UsageException {
         Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
         LoggerContext context = root.getLoggerContext();

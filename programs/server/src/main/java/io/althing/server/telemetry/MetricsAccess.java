@@ -16,13 +16,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Decides which metrics a client sees while authentication is on. Samples with a label that is not
-/// listed here can name what belongs to a user, such as a topic, and need a permission. Any thread.
+/// Decides which metrics a client may see while authentication is enabled. Thread-safe.
+///
+/// A sample is public if all its labels are on the list in this class. Other labels can reveal
+/// users' data, such as the name of a topic, so their samples require read permission on the key
+/// `althing/metrics`.
 public final class MetricsAccess {
     /// The key that a user must be allowed to read to see all samples.
     private static final KeyRange PERMISSION = KeyRange.single(Bytes.utf8("althing/metrics"));
 
-    /// Labels whose values come from the code or the settings, or name members.
+    /// The labels that anyone may see. Their values come from the code or the settings, or identify
+    /// members.
     private static final Set<String> PUBLIC_LABELS = Set.of(("From Local Reason Remote To access alarm api budget class"
                     + " client_api_version cluster_version code controller"
                     + " datacenter directory etcd_server_id etcd_server_version gc grpc_code"
@@ -36,7 +40,8 @@ public final class MetricsAccess {
     private static final String NOTE =
             "# Samples that name topics, groups or users need a login with READ on althing/metrics.\n";
 
-    /// A member without a leader cannot check a password, and its metrics are needed most.
+    /// How long to wait for a login before only the public metrics are shown. A member without a
+    /// leader cannot check a password, and that is when its metrics are needed most.
     private static final long LOGIN_SECONDS_MAX = 2;
 
     private static final Set<ErrorKind> REFUSED_LOGIN = Set.of(ErrorKind.UNAUTHENTICATED, ErrorKind.RESOURCE_EXHAUSTED);
@@ -49,10 +54,11 @@ public final class MetricsAccess {
         this.callers = new TokenCallers(context.member(), context.authentication("metrics"));
     }
 
-    /// Returns whether a client sees all samples. A token that is not valid counts as none: monitoring
-    /// systems send one token to all their targets.
+    /// Determines whether a client may see all samples. An invalid token is treated like no token,
+    /// because monitoring systems send the same token to all their targets.
     ///
-    /// @return fails with `UNAUTHENTICATED` for a wrong password, and `RESOURCE_EXHAUSTED` after too many
+    /// @return a future of the answer. It fails with `UNAUTHENTICATED` for a wrong password, and
+    ///     with `RESOURCE_EXHAUSTED` after too many wrong passwords.
     public CompletableFuture<Boolean> showsAll(HttpHeaders headers, ClientConnection client) {
         Caller anonymous = context.authentication("metrics").anonymous();
         if (mayRead(anonymous)) {
@@ -72,7 +78,7 @@ public final class MetricsAccess {
         return context.member().store().authorizer().checkRead(caller, PERMISSION) == null;
     }
 
-    /// Returns a page of metrics with only the samples that need no permission.
+    /// Returns the metrics page without the samples that require a permission.
     public static String publicPart(String page) {
         return page.lines()
                 .filter(line -> line.startsWith("#")

@@ -10,7 +10,8 @@ import java.lang.management.MemoryUsage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// What this process uses of its machine, as far as the operating system reports it.
+/// Writes the resource usage of this process, such as CPU time, memory and open files, as far as
+/// the operating system reports it.
 public final class ProcessMetrics implements MetricsSource {
     private static final long KIB = 1024;
 

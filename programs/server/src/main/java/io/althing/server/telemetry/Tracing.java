@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Spans of calls, within the traces of clients, and within them the stages of a write. The library
-/// for them is loaded only if tracing is on.
+/// Creates an OpenTelemetry span for each gRPC call, as a part of the client's trace if there is
+/// one. A write gets a child span for each of its stages. The OpenTelemetry library is loaded only
+/// if tracing is enabled.
 public final class Tracing extends ServerStreamTracer.Factory implements AutoCloseable {
     private static final long STOP_SECONDS = 5;
     private static final Context.Key<Span> SPAN = Context.key("span");
@@ -42,7 +43,8 @@ public final class Tracing extends ServerStreamTracer.Factory implements AutoClo
         }
     };
 
-    /// Status codes that are errors of the member and not of the client.
+    /// The status codes that indicate a fault of the member, not of the client. They mark a span as
+    /// failed.
     private static final Set<Status.Code> FAULTS = Set.of(
             Status.Code.UNKNOWN,
             Status.Code.DEADLINE_EXCEEDED,
@@ -59,7 +61,9 @@ public final class Tracing extends ServerStreamTracer.Factory implements AutoClo
         this.tracer = provider.get("althing");
     }
 
-    /// @param writes the stages of the member's writes
+    /// Starts exporting spans to the configured collector.
+    ///
+    /// @param writes the source of the timestamps for the stages of the member's writes
     public static Tracing start(TracingOptions options, WriteLatencyMetrics writes) {
         Tracing tracing = new Tracing(SdkTracerProvider.builder()
                 .setResource(Resource.getDefault()
@@ -121,7 +125,7 @@ public final class Tracing extends ServerStreamTracer.Factory implements AutoClo
     }
 
     private void stages(Span call, WriteLatencyMetrics.Timestamps batch) {
-        // The monotonic clock has no fixed start.
+        // The monotonic clock has an arbitrary origin, so compute its offset from the wall clock.
         Instant now = Instant.now();
         long offsetNanos = TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano() - System.nanoTime();
         var parent = io.opentelemetry.context.Context.root().with(call);

@@ -1,4 +1,5 @@
-/// Metrics, traces and logs.
+/// The telemetry of a member: Prometheus metrics, OpenTelemetry traces, and the configuration of
+/// the log.
 @NullMarked
 package io.althing.server.telemetry;
 

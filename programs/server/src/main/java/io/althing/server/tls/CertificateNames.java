@@ -15,7 +15,8 @@ import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
-/// The names in a certificate.
+/// The names in a certificate: its common name, and the DNS names and IP addresses among its
+/// subject alternative names.
 record CertificateNames(String commonName, List<String> dnsNames, List<InetAddress> addresses) {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
@@ -36,7 +37,8 @@ record CertificateNames(String commonName, List<String> dnsNames, List<InetAddre
         return new CertificateNames(commonName(certificate.getSubjectX500Principal()), dnsNames, addresses);
     }
 
-    /// Returns the common name, the last one if there are several, or an empty text.
+    /// Returns the subject's common name, or an empty string if it has none. If there are several,
+    /// returns the last one.
     static String commonName(X500Principal subject) {
         String found = "";
         try {
@@ -54,7 +56,8 @@ record CertificateNames(String commonName, List<String> dnsNames, List<InetAddre
         return found;
     }
 
-    /// Whether a certificate is valid for a host: a name, or an address as text.
+    /// Returns whether the certificate is valid for a host, which is given as a DNS name or an IP
+    /// address.
     boolean isFor(String host) {
         InetAddress address = literal(host);
         return address == null ? isForName(host) : addresses.contains(address);
@@ -63,7 +66,7 @@ record CertificateNames(String commonName, List<String> dnsNames, List<InetAddre
     private boolean isForName(String host) {
         String name = host.toLowerCase(Locale.ROOT);
         int dot = name.indexOf('.');
-        // A wildcard matches one label, and only the first.
+        // A wildcard matches exactly one DNS label, and only the leftmost one.
         String anySibling = dot < 0 ? name : "*" + name.substring(dot);
         return dnsNames.contains(name) || dnsNames.contains(anySibling);
     }
@@ -76,8 +79,9 @@ record CertificateNames(String commonName, List<String> dnsNames, List<InetAddre
         }
     }
 
-    /// Whether a certificate is valid for a client's address. As in etcd, a certificate without
-    /// host names is valid for all addresses. Looks names up, which may block.
+    /// Returns whether a client may present this certificate from the given address. As in etcd, a
+    /// certificate without DNS names and IP addresses is valid from any address. May block on DNS
+    /// lookups.
     boolean mayComeFrom(InetAddress remote) {
         if (addresses.isEmpty() && dnsNames.isEmpty() || addresses.contains(remote)) {
             return true;

@@ -10,12 +10,13 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// TLS contexts for the current content of the certificate files. Files are read again after a
-/// change; if they are invalid, the previous ones stay in use.
+/// Keeps the TLS contexts up to date with the certificate files. Changed files are read again. If
+/// the new files are invalid, the previous contexts stay in use.
 final class CertificateReloader {
     private static final System.Logger LOG = System.getLogger(CertificateReloader.class.getName());
 
-    /// The state of a file; equal if neither the file nor its content has changed.
+    /// The identity, size and modification time of a file. Comparing two states detects whether the
+    /// file was replaced or modified.
     private record FileState(@Nullable Object file, long sizeBytes, long modifiedNanos) {}
 
     private final TlsOptions options;
@@ -32,17 +33,17 @@ final class CertificateReloader {
     }
 
     static CertificateReloader start(TlsOptions options, ConnectionKind connectionKind) throws IOException {
-        // Determined before the files are read, so that a change in between is noticed.
+        // Record the states before reading the files, so that a change during the read is detected later.
         List<FileState> fileStates = fileStates(options);
         return new CertificateReloader(options, connectionKind, fileStates, TlsContexts.read(options, connectionKind));
     }
 
-    /// The last valid content, without access to the disk.
+    /// Returns the most recent valid contexts, without accessing the disk.
     TlsContexts latest() {
         return latest;
     }
 
-    /// Reads the files again if they have changed.
+    /// Reloads the files if they have changed, and returns the most recent valid contexts.
     synchronized TlsContexts reloadIfChanged() {
         List<FileState> now = fileStates(options);
         if (now.equals(fileStates)) {

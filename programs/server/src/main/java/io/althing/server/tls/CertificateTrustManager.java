@@ -18,7 +18,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Decides which certificates are accepted: first by Java's rules, then by the operator's.
+/// Verifies the certificate of the other side. It applies Java's standard checks first, and then
+/// the operator's rules: revocation lists, allowed names and the source address.
 final class CertificateTrustManager extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager delegate;
     private final TlsOptions.TrustOptions trustOptions;
@@ -104,7 +105,8 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    /// Translates Java's error messages for operators.
+    /// Returns an exception whose message explains Java's verification error in terms that an
+    /// operator understands.
     private CertificateException explain(X509Certificate certificate, CertificateException original) {
         Throwable cause = original;
         while (cause != null) {
@@ -140,7 +142,7 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
         return delegate.getAcceptedIssuers();
     }
 
-    // Without a connection there is no address to check. Althing does not call these methods.
+    // The methods below always fail: without an SSLEngine there is no address to check. Althing does not call them.
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {

@@ -32,7 +32,8 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/// The steps of creating a key and a certificate, for self-signed certificates and for `ctl init`.
+/// Helper methods that create keys and certificates, for self-signed certificates and for `ctl
+/// init`.
 final class Certificates {
     private static final int SERIAL_BITS = 127;
 
@@ -48,7 +49,8 @@ final class Certificates {
         }
     }
 
-    /// The certificate is valid from an hour ago, because the clock of another machine may be behind.
+    /// Returns a builder for a certificate. Its validity starts an hour ago, because the clock of
+    /// another machine may be behind.
     @SuppressWarnings("JavaUtilDate") // Bouncy Castle takes dates.
     static X509v3CertificateBuilder builder(X500Name issuer, X500Name subject, PublicKey key, Period validity) {
         ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
@@ -61,7 +63,8 @@ final class Certificates {
                 key);
     }
 
-    /// Adds the extensions with which a member can be both a server and a client at these hosts.
+    /// Adds the extensions that make a certificate valid for these hosts, as both a server and a
+    /// client certificate.
     static X509v3CertificateBuilder forMember(X509v3CertificateBuilder builder, List<String> hosts) throws IOException {
         GeneralName[] names = hosts.stream().map(Certificates::host).toArray(GeneralName[]::new);
         KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};

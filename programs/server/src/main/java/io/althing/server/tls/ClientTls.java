@@ -11,7 +11,8 @@ import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/// TLS of the ports for clients.
+/// The TLS configuration of the client ports. It creates the handshake handler for each connection,
+/// and picks up changed certificate files.
 public final class ClientTls implements AutoCloseable {
     static final Duration HANDSHAKE_MAX = Duration.ofSeconds(10);
 
@@ -21,18 +22,22 @@ public final class ClientTls implements AutoCloseable {
         this.resources = tlsResources;
     }
 
-    /// @param name of the member, for its threads
-    /// @throws IOException if a file is not usable; the message has its name and the reason
+    /// Loads the certificates.
+    ///
+    /// @param name the member's name, which is used in thread names
+    /// @throws IOException if a file is not usable; the message has the file name and the reason
     public static ClientTls open(TlsOptions options, String name) throws IOException {
         return new ClientTls(TlsResources.open(options, ConnectionKind.CLIENT, name));
     }
 
-    /// Returns the handler that must be the first of a new connection.
+    /// Returns a handler that performs the TLS handshake. Install it before any handler that
+    /// expects decrypted bytes.
     public ChannelHandler handshakeHandler() {
         return new TlsHandshakeHandler(resources, HANDSHAKE_MAX);
     }
 
-    /// Returns the common name of the client's certificate; empty without a certificate.
+    /// Returns the common name in the client's certificate, or an empty string if the client has
+    /// presented no certificate.
     public static String commonName(ChannelPipeline pipeline) {
         SslHandler tls = pipeline.get(SslHandler.class);
         try {
@@ -45,12 +50,13 @@ public final class ClientTls implements AutoCloseable {
         }
     }
 
-    /// Returns the certificate that clients are shown, followed by those of intermediate authorities.
+    /// Returns the certificate that is presented to clients, followed by the certificates of the
+    /// intermediate authorities.
     public List<X509Certificate> certificates() {
         return resources.reloader().latest().chain();
     }
 
-    /// When the current certificates expire.
+    /// Returns the time when the first of the current certificates expires.
     public Instant certificatesEnd() {
         return resources.reloader().latest().end();
     }

@@ -10,17 +10,21 @@ import java.nio.file.Path;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// TLS of commands, which are clients of members.
+/// The client-side TLS context with which commands such as `status` connect to members.
 public record CommandTls(SslContext context) {
-    /// @param authorities null for the JVM's default authorities
-    /// @param certificate null for no client certificate
+    /// The PEM files that a command uses for TLS.
+    ///
+    /// @param authorities the trusted certificate authorities; null for the JVM's defaults
+    /// @param certificate the client certificate; null if there is none
     public record Files(
             @Nullable Path authorities,
             @Nullable Path certificate,
             @Nullable Path key) {}
 
-    /// @param isInsecure whether certificates of members are accepted without a check
-    /// @throws IOException if a file is not usable; the message has its name and the reason
+    /// Loads the files and creates the context.
+    ///
+    /// @param isInsecure whether the members' certificates are accepted without verification
+    /// @throws IOException if a file is not usable; the message has the file name and the reason
     public static CommandTls of(Files files, boolean isInsecure) throws IOException {
         SslContextBuilder builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
         if (isInsecure) {

@@ -1,11 +1,11 @@
 package io.althing.server.tls;
 
-/// The kind of the other side of a connection.
+/// Says who is on the other side of a connection: a client or another member.
 enum ConnectionKind {
     CLIENT("client"),
     PEER("peer");
 
-    /// The name in the log.
+    /// The name of this kind in log lines.
     final String label;
 
     ConnectionKind(String label) {

@@ -5,8 +5,8 @@ import java.security.cert.CertificateException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Logs failed TLS handshakes with their reasons; at most one line per second, so that clients
-/// cannot fill the log.
+/// Logs failed TLS handshakes with their reasons. It writes at most one line per second, so that
+/// clients cannot flood the log.
 final class HandshakeFailures {
     private static final System.Logger LOG = System.getLogger(HandshakeFailures.class.getName());
     private static final long QUIET_NANOS = 1_000_000_000L;
@@ -26,7 +26,7 @@ final class HandshakeFailures {
             deepest = deepest.getCause();
         }
         if (deepest instanceof ClosedChannelException) {
-            // The other side has disconnected, or this member stops. Port scans end like this, too.
+            // Not worth logging: the other side has disconnected, as port scanners do, or this member is stopping.
             return;
         }
         String message = deepest.getMessage();

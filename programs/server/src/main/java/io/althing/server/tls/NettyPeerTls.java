@@ -13,7 +13,8 @@ import java.time.Instant;
 import java.util.concurrent.RejectedExecutionException;
 import javax.net.ssl.SSLException;
 
-/// TLS between members. Certificates are checked in both directions.
+/// TLS for the connections between members. If trusted authorities are configured, each side
+/// verifies the other's certificate.
 public final class NettyPeerTls implements PeerTls, AutoCloseable {
     private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(5);
 
@@ -23,13 +24,15 @@ public final class NettyPeerTls implements PeerTls, AutoCloseable {
         this.resources = tlsResources;
     }
 
-    /// @param name of the member, for its threads
-    /// @throws IOException if a file is not usable; the message has its name and the reason
+    /// Loads the certificates.
+    ///
+    /// @param name the member's name, which is used in thread names
+    /// @throws IOException if a file is not usable; the message has the file name and the reason
     public static NettyPeerTls open(TlsOptions options, String name) throws IOException {
         return new NettyPeerTls(TlsResources.open(options, ConnectionKind.PEER, name));
     }
 
-    /// The number of failed handshakes, in either direction.
+    /// Returns the number of failed handshakes, both incoming and outgoing.
     long refused() {
         return resources.failures().total();
     }
@@ -39,13 +42,14 @@ public final class NettyPeerTls implements PeerTls, AutoCloseable {
         return new TlsHandshakeHandler(resources, HANDSHAKE_MAX);
     }
 
-    /// Uses the current certificates, and checks for changed files in the background.
+    /// Returns the TLS handler for an outgoing connection. The handler uses the certificates that
+    /// are already loaded, and changed files are reloaded in the background.
     @Override
     public ChannelHandler dialling(Peer.Endpoint endpoint) {
         try {
             resources.tasks().execute(resources.reloader()::reloadIfChanged);
         } catch (RejectedExecutionException _) {
-            // The queue is full, and each waiting task checks the files anyway.
+            // The queue is full. The tasks in it check the files anyway.
         }
         int port = endpoint.address() instanceof InetSocketAddress tcp ? tcp.getPort() : 0;
         SslHandler tls = resources.reloader().latest().dial(endpoint.host(), port, resources.tasks());
@@ -53,7 +57,7 @@ public final class NettyPeerTls implements PeerTls, AutoCloseable {
         return new OutboundHandler(tls, endpoint.toString());
     }
 
-    /// When the current certificates expire.
+    /// Returns the time when the first of the current certificates expires.
     public Instant certificatesEnd() {
         return resources.reloader().latest().end();
     }
@@ -63,8 +67,9 @@ public final class NettyPeerTls implements PeerTls, AutoCloseable {
         resources.close();
     }
 
-    /// Inserts TLS in front of itself and reports its result. In TLS 1.3 the other side refuses our
-    /// certificate only after the handshake.
+    /// Inserts the TLS handler before itself, and logs TLS errors. It stays in the pipeline because
+    /// with TLS 1.3 the other side rejects our certificate only after the handshake has completed
+    /// here.
     private final class OutboundHandler extends ChannelInboundHandlerAdapter {
         private final SslHandler tls;
         private final String other;

@@ -24,15 +24,17 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// PEM files with certificates and keys, as openssl and cfssl write them. Text between the blocks
-/// is ignored.
+/// Reads certificates and keys from PEM files, as openssl and cfssl write them. Text between the
+/// PEM blocks is ignored.
 public final class Pem {
     private static final long FILE_BYTES_MAX = 16L << 20;
     private static final String BEGIN = "-----BEGIN ";
     private static final String DASHES = "-----";
     private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA", "RSASSA-PSS");
 
-    /// @param text the content between the first and the last line
+    /// One block of a PEM file.
+    ///
+    /// @param text the text between the `BEGIN` line and the `END` line
     private record Block(String type, String text) {
         byte[] bytes() {
             return Base64.getMimeDecoder().decode(text);
@@ -41,9 +43,9 @@ public final class Pem {
 
     private Pem() {}
 
-    /// Returns the blocks of a file.
+    /// Returns the raw bytes of a file, which may be at most 16 MiB long.
     ///
-    /// @throws IOException if the file cannot be read; the message has its name and the reason
+    /// @throws IOException if the file cannot be read; the message has the file name and the reason
     public static byte[] file(Path file) throws IOException {
         try {
             if (Files.size(file) > FILE_BYTES_MAX) {
@@ -75,7 +77,7 @@ public final class Pem {
         return blocks;
     }
 
-    /// Returns the certificates in a file, in their order; at least one.
+    /// Returns the certificates in a file, in file order. Fails if the file has none.
     static List<X509Certificate> certificates(Path file) throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
         try {
@@ -130,7 +132,8 @@ public final class Pem {
         }
     }
 
-    /// Returns the first public key in a file, or that of its first certificate.
+    /// Returns the first public key in a file. If there is none, returns the key of the file's
+    /// first certificate.
     public static PublicKey publicKey(Path file) throws IOException {
         for (Block block : blocks(file)) {
             byte[] bytes = switch (block.type) {
@@ -146,7 +149,7 @@ public final class Pem {
         return certificates(file).getFirst().getPublicKey();
     }
 
-    /// Returns the public key that belongs to a private one.
+    /// Derives the public key from a private key.
     public static PublicKey publicKey(PrivateKey own) throws IOException {
         byte[] bytes = PublicKeyDerivation.of(own.getEncoded());
         PublicKey made = key(factory -> factory.generatePublic((KeySpec) new X509EncodedKeySpec(bytes)));
@@ -160,7 +163,8 @@ public final class Pem {
         K with(KeyFactory factory) throws InvalidKeySpecException;
     }
 
-    /// Finds the algorithm by trying: the file does not name it.
+    /// Tries each supported algorithm until one can decode the key, because the PEM header does not
+    /// name the algorithm. Returns null if none can.
     @SuppressWarnings("RedundantControlFlow") // The continue shows that the case is skipped on purpose.
     private static <K> @Nullable K key(KeyFactoryCall<K> keyFactoryCall) {
         for (String algorithm : ALGORITHMS) {
@@ -175,8 +179,8 @@ public final class Pem {
         return null;
     }
 
-    /// Whether two keys belong together: one verifies what the other signs. The formats differ too
-    /// much for a comparison.
+    /// Returns whether the keys form a pair. It signs with the private key and verifies with the
+    /// public key, because the key formats differ too much for a direct comparison.
     public static boolean isKeyPair(PublicKey known, PrivateKey key) {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";

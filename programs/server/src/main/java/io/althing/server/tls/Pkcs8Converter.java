@@ -12,20 +12,26 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 
-/// Converts keys from older formats than PKCS#8, which openssl and cfssl still write by default, to
-/// PKCS#8, which Java reads. Separate from [Pem], so that the library is loaded only for such keys.
+/// Converts keys from the older formats that openssl and cfssl still write by default to the
+/// formats that Java reads. It is separate from [Pem], so that Bouncy Castle is loaded only for
+/// such keys.
 final class Pkcs8Converter {
     private static final AlgorithmIdentifier RSA =
             new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE);
 
     private Pkcs8Converter() {}
 
-    /// @throws IllegalArgumentException if it is not such a key
+    /// Converts an RSA private key from PKCS#1 to PKCS#8.
+    ///
+    /// @throws IllegalArgumentException if the bytes are not such a key
     static byte[] rsa(byte[] pkcs1) throws IOException {
         return new PrivateKeyInfo(RSA, RSAPrivateKey.getInstance(pkcs1)).getEncoded();
     }
 
-    /// @throws IllegalArgumentException if it is not such a key, or does not name its curve
+    /// Converts an elliptic-curve private key from SEC 1 to PKCS#8.
+    ///
+    /// @throws IllegalArgumentException if the bytes are not such a key, or the key does not name
+    ///     its curve
     static byte[] ec(byte[] sec1) throws IOException {
         ECPrivateKey key = ECPrivateKey.getInstance(sec1);
         ASN1Object curve = key.getParametersObject();
@@ -35,7 +41,9 @@ final class Pkcs8Converter {
         return new PrivateKeyInfo(new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, curve), key).getEncoded();
     }
 
-    /// @throws IllegalArgumentException if it is not such a key
+    /// Converts an RSA public key from PKCS#1 to X.509.
+    ///
+    /// @throws IllegalArgumentException if the bytes are not such a key
     static byte[] rsaPublic(byte[] pkcs1) throws IOException {
         return new SubjectPublicKeyInfo(RSA, RSAPublicKey.getInstance(pkcs1)).getEncoded();
     }

@@ -10,12 +10,13 @@ import org.bouncycastle.crypto.params.RSAPrivateCrtKeyParameters;
 import org.bouncycastle.crypto.util.PrivateKeyFactory;
 import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
 
-/// Computes the public key of a private one, which Java can do only for RSA.
+/// Derives the public key from a private key. Java itself can do this only for RSA.
 final class PublicKeyDerivation {
     private PublicKeyDerivation() {}
 
-    /// @param pkcs8 the private key
-    /// @return the public key in X.509 format
+    /// Returns the public key in X.509 format.
+    ///
+    /// @param pkcs8 the private key in PKCS#8 format
     static byte[] of(byte[] pkcs8) throws IOException {
         AsymmetricKeyParameter own = PrivateKeyFactory.createKey(pkcs8);
         AsymmetricKeyParameter known = switch (own) {

@@ -13,11 +13,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Certificates that their authorities have revoked. The operator provides the file, so its
-/// signature is not checked.
+/// The certificate revocation lists (CRLs) from a file. Their signatures are not verified, because
+/// the operator provides the file.
 ///
-/// An expired list stays in use, as in etcd, with a warning in the log: to refuse all certificates
-/// would turn a forgotten renewal into an outage, and to ignore the list would accept revoked ones.
+/// As in etcd, an expired list stays in use, and a warning is logged. Rejecting all certificates
+/// would turn a forgotten renewal into an outage, and ignoring the list would accept revoked
+/// certificates.
 record RevocationLists(List<X509CRL> lists) {
     static final RevocationLists NONE = new RevocationLists(List.of());
     private static final System.Logger LOG = System.getLogger(RevocationLists.class.getName());
@@ -26,7 +27,7 @@ record RevocationLists(List<X509CRL> lists) {
         lists = List.copyOf(lists);
     }
 
-    /// Reads lists in DER or PEM.
+    /// Reads the revocation lists from a DER or PEM file.
     static RevocationLists read(Path file) throws IOException {
         List<X509CRL> lists = new ArrayList<>();
         try {
@@ -53,8 +54,11 @@ record RevocationLists(List<X509CRL> lists) {
         return new RevocationLists(lists);
     }
 
-    /// @param chain a certificate, followed by those of its authorities as far as they were sent
-    /// @throws CertificateException if one of them is revoked
+    /// Checks that no certificate in a chain is revoked.
+    ///
+    /// @param chain a certificate, followed by those certificates of its authorities that the other
+    ///     side has sent
+    /// @throws CertificateException if a certificate is revoked
     void check(X509Certificate[] chain) throws CertificateException {
         for (X509Certificate certificate : chain) {
             if (lists.stream().anyMatch(list -> list.isRevoked(certificate))) {

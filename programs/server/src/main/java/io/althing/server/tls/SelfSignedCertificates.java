@@ -9,14 +9,16 @@ import java.util.Date;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.X509CertificateHolder;
 
-/// Self-signed certificates of a member. They encrypt, but do not authenticate it.
+/// Generates self-signed certificates. They let a member encrypt connections, but do not prove its
+/// identity.
 final class SelfSignedCertificates {
     private static final System.Logger LOG = System.getLogger(SelfSignedCertificates.class.getName());
     private static final int DAYS_PER_YEAR = 365;
 
     private SelfSignedCertificates() {}
 
-    /// Makes a key and a certificate if there are none, or if the certificate has expired.
+    /// Generates a key and a certificate if one of the files is missing or the certificate has
+    /// expired.
     static void createIfMissing(TlsOptions.KeyFiles files, TlsOptions.SelfSigning wanted) throws IOException {
         if (Files.exists(files.key()) && Files.exists(files.certificate())) {
             Date end = Pem.certificates(files.certificate()).getFirst().getNotAfter();

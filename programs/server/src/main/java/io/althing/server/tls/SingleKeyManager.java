@@ -9,9 +9,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/// Presents the only certificate. Java's own key manager needs an encrypted key store, which costs
-/// time at every start, and presents no certificate to a peer that does not list its authority. The
-/// refusal of a certificate is a clearer error than a missing one.
+/// A key manager that always presents the member's one certificate.
+///
+/// Java's own key manager has two drawbacks. It needs an encrypted key store, which slows down
+/// every start. It also presents no certificate if the other side does not list the certificate's
+/// authority, and "no certificate" is a less helpful error than "certificate rejected".
 final class SingleKeyManager extends X509ExtendedKeyManager {
     private static final String ALIAS = "own";
 

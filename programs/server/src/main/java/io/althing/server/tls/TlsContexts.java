@@ -18,19 +18,21 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// TLS contexts for one content of the certificate files. Uses Java's TLS without Netty's context,
-/// which reads all authorities of the JVM and tries other libraries first.
+/// The TLS contexts that are built from one version of the certificate files. They use Java's TLS
+/// directly, because Netty's `SslContext` would first read all of the JVM's authorities and try
+/// other TLS libraries.
 final class TlsContexts {
-    /// Protocols for clients, in order of preference; peers need none. gRPC clients support only
-    /// the second. Browsers and curl, which support both, need the first for the pages.
+    /// The ALPN protocols for client connections, in order of preference. gRPC clients offer only
+    /// `h2`. Browsers and curl offer both, and need `http/1.1` to reach the HTTP pages. Peer
+    /// connections do not use ALPN.
     private static final String[] CLIENT_PROTOCOLS = {"http/1.1", "h2"};
 
     /// How long a client can resume a session without presenting its certificate again.
     private static final int SESSION_SECONDS = 600;
 
     static {
-        // A member does not use the name that a client asks for, and Java would refuse one that is no
-        // host name. RocketMQ's client for Go sends its whole list of addresses there.
+        // Disable SNI. A member does not use the server name that a client sends, and Java would reject a name that
+        // is not a valid host name. RocketMQ's Go client sends its whole address list there.
         System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
     }
 
@@ -58,8 +60,10 @@ final class TlsContexts {
         this.cipherSuites = cipherSuites(accepting, options.protocols());
     }
 
-    /// @throws IOException if a file cannot be read or has other content; the message has its name
-    ///     and the reason
+    /// Reads the certificate files and creates the contexts.
+    ///
+    /// @throws IOException if a file cannot be read or has invalid content; the message has the
+    ///     file name and the reason
     static TlsContexts read(TlsOptions options, ConnectionKind connectionKind) throws IOException {
         TlsIdentity own = TlsIdentity.read(options.own());
         TlsIdentity dialling = options.dialling().equals(options.own()) ? own : TlsIdentity.read(options.dialling());
@@ -76,7 +80,7 @@ final class TlsContexts {
         return chain;
     }
 
-    /// When the first of this member's certificates expires.
+    /// Returns the time when the first of this member's certificates expires.
     Instant end() {
         return end;
     }
@@ -97,7 +101,8 @@ final class TlsContexts {
         }
     }
 
-    /// The suites of TLS 1.3 are always included.
+    /// Returns the cipher suites to enable: all TLS 1.3 suites, and the configured or default TLS
+    /// 1.2 suites.
     private static String[] cipherSuites(SSLContext context, TlsOptions.Protocols protocols) {
         List<String> wanted = protocols.cipherSuites().isEmpty() ? Http2SecurityUtil.CIPHERS : protocols.cipherSuites();
         List<String> offered = Arrays.asList(context.getSupportedSSLParameters().getCipherSuites());
@@ -109,9 +114,9 @@ final class TlsContexts {
                 .toArray(String[]::new);
     }
 
-    /// Makes the handler for an accepted connection.
+    /// Creates the TLS handler for an accepted connection.
     ///
-    /// @param host the other side's address
+    /// @param host the IP address of the other side
     SslHandler accept(String host, int port, Executor tasks) {
         SSLEngine engine = accepting.createSSLEngine(host, port);
         SSLParameters parameters = parameters();
@@ -124,7 +129,7 @@ final class TlsContexts {
         return new SslHandler(engine, tasks);
     }
 
-    /// Makes the handler for an outgoing connection.
+    /// Creates the TLS handler for an outgoing connection.
     ///
     /// @param host the name that the other side's certificate must be valid for
     SslHandler dial(String host, int port, Executor tasks) {

@@ -16,9 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
-/// The first handler of an accepted connection: waits for the start of a handshake, checks the
-/// certificate files for changes, and replaces itself by TLS. Blocking and expensive work runs
-/// outside of the event loop.
+/// Sets up TLS on an accepted connection. It waits for the client's first handshake message,
+/// reloads the certificate files if they have changed, and replaces itself with the TLS handler.
+/// Blocking and expensive work runs outside the event loop.
 final class TlsHandshakeHandler extends AbstractSniHandler<TlsContexts> {
     private static final int HELLO_BYTES_MAX = 64 << 10;
     private static final byte HANDSHAKE = 22;

@@ -6,11 +6,14 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 
-/// A key and its certificate, followed by those of intermediate authorities.
+/// A private key and its certificate chain. The chain starts with the key's own certificate,
+/// followed by the intermediate authorities.
 record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
     private static final System.Logger LOG = System.getLogger(TlsIdentity.class.getName());
 
-    /// @throws IOException if the files cannot be read or the key is not that of the certificate
+    /// Reads a key and its certificate chain. Logs a warning if the certificate has expired.
+    ///
+    /// @throws IOException if the files cannot be read, or the key does not match the certificate
     static TlsIdentity read(TlsOptions.KeyFiles files) throws IOException {
         TlsIdentity tlsIdentity = new TlsIdentity(Pem.privateKey(files.key()), Pem.certificates(files.certificate()));
         X509Certificate own = tlsIdentity.chain.getFirst();
@@ -28,7 +31,7 @@ record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
         return tlsIdentity;
     }
 
-    /// When the first of the chain expires.
+    /// Returns the earliest time at which a certificate in the chain expires.
     Instant end() {
         return chain.stream()
                 .map(each -> each.getNotAfter().toInstant())

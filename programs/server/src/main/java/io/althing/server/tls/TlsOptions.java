@@ -4,12 +4,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Options for the TLS of one kind of connection.
+/// The TLS options for either client connections or peer connections.
 ///
-/// @param own certificate for accepted connections
-/// @param dialling certificate for outgoing connections
-/// @param trust which certificates are accepted; null if none is requested
-/// @param selfSigning set if a missing certificate is to be generated
+/// @param own the certificate and key for accepted connections
+/// @param dialling the certificate and key for outgoing connections
+/// @param trust the rules for verifying the other side's certificate; null if it is neither
+///     requested nor verified
+/// @param selfSigning the options for generating a missing certificate; null if none is generated
 public record TlsOptions(
         KeyFiles own,
         KeyFiles dialling,
@@ -17,15 +18,18 @@ public record TlsOptions(
         @Nullable SelfSigning selfSigning,
         Protocols protocols) {
 
-    /// Files in PEM: a certificate, followed by those of intermediate authorities, and its key.
+    /// The PEM files of a certificate and its private key. The certificate file may also contain
+    /// the certificates of intermediate authorities.
     public record KeyFiles(Path certificate, Path key) {}
 
-    /// @param authorities certificates of the accepted authorities
-    /// @param revoked the authorities' lists of revoked certificates
+    /// The rules for verifying the other side's certificate.
+    ///
+    /// @param authorities the file with the certificates of the trusted authorities
+    /// @param revoked the file with the certificate revocation lists; null if there is none
     /// @param commonNames if not empty, a certificate must have one of these common names
     /// @param hosts if not empty, a certificate must be valid for one of these hosts
-    /// @param isAddressChecked whether a certificate with host names is accepted only from their
-    ///     addresses
+    /// @param isAddressChecked whether a certificate that names hosts is accepted only from the
+    ///     addresses of those hosts
     public record TrustOptions(
             Path authorities,
             @Nullable Path revoked,
@@ -38,15 +42,20 @@ public record TlsOptions(
         }
     }
 
-    /// @param hosts names and addresses in the certificate
+    /// The options for generating a self-signed certificate.
+    ///
+    /// @param years how long the certificate is valid
+    /// @param hosts the host names and IP addresses to put into the certificate
     public record SelfSigning(int years, List<String> hosts) {
         public SelfSigning {
             hosts = List.copyOf(hosts);
         }
     }
 
-    /// @param versions as JSSE names them
-    /// @param cipherSuites for TLS 1.2; empty for the default
+    /// The allowed TLS versions and cipher suites.
+    ///
+    /// @param versions the versions under their Java names, such as `TLSv1.3`
+    /// @param cipherSuites the cipher suites for TLS 1.2; empty for the default suites
     public record Protocols(List<String> versions, List<String> cipherSuites) {
         public static final Protocols DEFAULT = new Protocols(List.of("TLSv1.3", "TLSv1.2"), List.of());
 

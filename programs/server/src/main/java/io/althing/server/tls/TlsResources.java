@@ -6,9 +6,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// What all connections of one kind share.
+/// The TLS resources that all client connections, or all peer connections, share.
 ///
-/// @param tasks executes what would block an event loop: files, signatures, name lookups
+/// @param tasks runs the work that would block an event loop: reading files, computing signatures
+///     and DNS lookups
 record TlsResources(
         ConnectionKind connectionKind,
         CertificateReloader reloader,
@@ -43,14 +44,16 @@ record TlsResources(
                 tasks);
     }
 
-    /// Drops tasks silently once this is closed: their connections are about to be closed.
+    /// Handles a task that the executor cannot accept. Throws if the queue is full. After shutdown,
+    /// drops the task silently, because its connection is about to be closed.
     private static void refuse(Runnable task, ThreadPoolExecutor tasks) {
         if (!tasks.isShutdown()) {
             throw new RejectedExecutionException("too many handshakes wait");
         }
     }
 
-    /// Waits for running tasks: they return to an event loop, which must still run.
+    /// Discards the queued tasks and waits briefly for the running ones. Call this method before
+    /// the event loops stop, because the tasks continue on an event loop.
     @Override
     public void close() {
         tasks.getQueue().clear();

@@ -1,5 +1,5 @@
-/// TLS: keys and certificates from files, the check of other certificates, and their renewal
-/// without a restart.
+/// TLS for client and peer connections. This package loads keys and certificates from files,
+/// verifies the certificates of the other side, and reloads changed files without a restart.
 @NullMarked
 package io.althing.server.tls;
 

@@ -17,14 +17,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the responses of an HTTP/1.1 connection that are errors in the sense of [ProtocolCounts].
+/// Counts the error responses of an HTTP/1.1 connection. [ProtocolCounts] defines what counts as an
+/// error.
 public final class HttpErrorCounter extends ChannelOutboundHandlerAdapter {
     private static final byte TRAILERS = (byte) 0x80;
     private static final Pattern GRPC_STATUS = Pattern.compile("grpc-status: ?(\\d{1,2})");
 
     private final Supplier<@Nullable ProtocolCounts> protocol;
 
-    /// @param protocol returns that of the current request; null for the server's own pages
+    /// Creates the counter for one connection.
+    ///
+    /// @param protocol supplies the counters of the protocol that serves the current request, or
+    ///     null for the server's own pages
     public HttpErrorCounter(Supplier<@Nullable ProtocolCounts> protocol) {
         this.protocol = protocol;
     }
@@ -39,7 +43,8 @@ public final class HttpErrorCounter extends ChannelOutboundHandlerAdapter {
         Channels.write(context, message, promise);
     }
 
-    /// gRPC-Web responds with 200, and the body of a failed call is only its trailers.
+    /// Returns whether the response is a failed gRPC-Web call that counts as an error. Such a
+    /// response has HTTP status 200, and its body consists only of the trailers.
     private static boolean isGrpcWebError(HttpResponse response) {
         if (!(response instanceof FullHttpResponse full)
                 || !full.content().isReadable()

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// A connection of a client. Several protocols share the client port, so a connection counts for
-/// each protocol that it has used. Any thread; its lock guards changes.
+/// An open client connection in the traffic statistics. Several protocols share the client port, so
+/// a connection is counted for every protocol that it has used. Thread-safe.
 public final class OpenConnection implements AutoCloseable {
-    /// On each connection of a gRPC server.
+    /// The key under which the attributes of a gRPC connection, and of its calls, hold this object.
     public static final Attributes.Key<OpenConnection> OF_CALL = Attributes.Key.create("althing-open-connection");
 
     final String address;
@@ -20,7 +20,9 @@ public final class OpenConnection implements AutoCloseable {
     private volatile List<ProtocolCounts> protocols = List.of();
     private boolean isClosed;
 
-    /// @param address empty for a Unix socket
+    /// Creates a connection that has not used any protocol yet.
+    ///
+    /// @param address the client's IP address; empty for a Unix socket
     OpenConnection(String address, long sinceMillis, ClientMeter meter, Set<OpenConnection> all) {
         this.address = address;
         this.sinceMillis = sinceMillis;
@@ -28,7 +30,8 @@ public final class OpenConnection implements AutoCloseable {
         this.all = all;
     }
 
-    /// Writes nothing after the first call for a protocol.
+    /// Records that this connection uses a protocol. Repeated calls for the same protocol are cheap
+    /// and change nothing.
     public void uses(ProtocolCounts protocol) {
         if (!protocols.contains(protocol)) {
             add(protocol);

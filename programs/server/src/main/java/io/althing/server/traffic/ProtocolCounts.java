@@ -13,13 +13,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/// The counts of one protocol at this member. Any thread.
+/// The connection, request and error counters of one protocol on this member. Thread-safe.
 ///
-/// An error is a request that the cluster could not serve: it had no leader, too much to do, or a
-/// defect, or the user was above a limit. A missing key or a missing permission is a response.
+/// An error is a request that the cluster could not serve because it had no leader, was overloaded
+/// or had a defect, or because the user exceeded a limit. A missing key or a missing permission is
+/// a normal response, not an error.
 public final class ProtocolCounts {
-    /// The outcomes of a call that the cluster could not serve. A stream ends with one of them,
-    /// too, when its client leaves, so only unary calls count.
+    /// The gRPC status codes that count as errors. Only unary calls are counted, because a stream
+    /// also ends with one of these codes when its client leaves.
     public static final List<Status.Code> GRPC_ERRORS = List.of(
             Status.Code.UNAVAILABLE,
             Status.Code.RESOURCE_EXHAUSTED,
@@ -43,9 +44,9 @@ public final class ProtocolCounts {
         this.name = name;
     }
 
-    /// Notes a port of the protocol.
+    /// Records a port on which the protocol listens.
     ///
-    /// @param bound has the port that was taken, if the URL has port 0
+    /// @param bound the bound address, which has the actual port number if the URL has port 0
     public void listensOn(ListenUrl url, SocketAddress bound) {
         int port = ((InetSocketAddress) bound).getPort();
         ports.add(new ListenUrl(
@@ -53,7 +54,8 @@ public final class ProtocolCounts {
                 InetSocketAddress.createUnresolved(url.address().getHostString(), port)));
     }
 
-    /// Includes what is counted elsewhere anyway, so that a request pays for no second count.
+    /// Adds counters that are kept elsewhere to the totals, so that the same request need not be
+    /// counted twice.
     public void include(LongSupplier otherRequests, LongSupplier otherErrors) {
         requestSources.add(otherRequests);
         errorSources.add(otherErrors);

@@ -30,8 +30,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The traffic of all protocols at this member. The ports count it, so a protocol does nothing for
-/// it, except for [Protocol#errorsInResponses]. Any thread.
+/// The traffic statistics of all protocols on this member. The listeners do the counting, so a
+/// protocol needs no code for it, except [Protocol#errorsInResponses]. Thread-safe.
 public final class ProtocolTraffic implements MetricsSource {
     @Limit(
             of = "clients of a protocol that one member lists",
@@ -47,10 +47,12 @@ public final class ProtocolTraffic implements MetricsSource {
     private final Set<OpenConnection> connections = ConcurrentHashMap.newKeySet();
     private final List<LeaderChange> leaderChanges = new CopyOnWriteArrayList<>();
 
-    /// The last leader that [#sample] has seen; 0 for none.
+    /// The id of the last leader that [#sample] has seen; 0 if it has seen none.
     private long leaderId;
 
-    /// @param protocols by name
+    /// Creates the counters for all protocols.
+    ///
+    /// @param protocols the running protocols by name
     public ProtocolTraffic(Member member, Map<String, Protocol> protocols, InstantSource clock) {
         this.member = member;
         this.clock = clock;
@@ -64,18 +66,18 @@ public final class ProtocolTraffic implements MetricsSource {
         });
     }
 
-    /// Returns the counts of a protocol that is on.
+    /// Returns the counters of a protocol, which must be enabled.
     public ProtocolCounts of(String protocol) {
         return Objects.requireNonNull(byName.get(protocol));
     }
 
-    /// Returns the counts for the path of a gRPC method, a JSON route or an HTTP route; null for
-    /// other paths.
+    /// Returns the counters of the protocol that serves a gRPC method, a JSON route or an HTTP
+    /// route. Returns null if no protocol has this path.
     public @Nullable ProtocolCounts ofPath(String path) {
         return byRoute.get(path);
     }
 
-    /// Returns a connection that ends with its channel.
+    /// Starts tracking a connection. The tracking ends when the channel closes.
     public OpenConnection connect(Channel channel, ClientMeter meter) {
         OpenConnection connection = connect(channel.remoteAddress(), meter);
         channel.closeFuture().addListener(_ -> connection.close());
@@ -88,8 +90,8 @@ public final class ProtocolTraffic implements MetricsSource {
         return new OpenConnection(address, clock.millis(), meter, connections);
     }
 
-    /// Returns what sets [OpenConnection#OF_CALL]. It belongs behind
-    /// [UsageInterceptor#connections].
+    /// Returns a transport filter that tracks gRPC connections and sets [OpenConnection#OF_CALL].
+    /// Install it after [UsageInterceptor#connections].
     public ServerTransportFilter grpcConnections() {
         return new ServerTransportFilter() {
             @Override
@@ -110,7 +112,8 @@ public final class ProtocolTraffic implements MetricsSource {
         };
     }
 
-    /// Ends a second of the recent counts. To be called once a second, by one thread at a time.
+    /// Records the counts of the past second, and any change of leader. Call this method once per
+    /// second, from one thread at a time.
     public void sample() {
         for (ProtocolCounts each : byName.values()) {
             each.recentRequests.record(each.requests());
@@ -149,7 +152,8 @@ public final class ProtocolTraffic implements MetricsSource {
                 List.copyOf(leaderChanges));
     }
 
-    /// Returns the clients of each protocol, first those with the most connections.
+    /// Returns the clients of each protocol. Within a protocol, the clients with the most
+    /// connections come first.
     public List<Client> clients() {
         Map<List<Object>, Client> groups = new HashMap<>();
         for (OpenConnection each : connections) {

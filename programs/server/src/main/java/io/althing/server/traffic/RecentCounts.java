@@ -2,7 +2,7 @@ package io.althing.server.traffic;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 
-/// By how much a counter grew in each of the last seconds. Any thread; its lock guards the fields.
+/// Records how much a counter has grown in each of the most recent seconds. Thread-safe.
 final class RecentCounts {
     @GuardedBy("this")
     private final long[] seconds = new long[TrafficReport.RECENT_SECONDS];
@@ -10,14 +10,14 @@ final class RecentCounts {
     @GuardedBy("this")
     private long total;
 
-    /// Ends a second.
+    /// Records the growth during the past second, given the counter's current total.
     synchronized void record(long newTotal) {
         System.arraycopy(seconds, 1, seconds, 0, seconds.length - 1);
         seconds[seconds.length - 1] = newTotal - total;
         total = newTotal;
     }
 
-    /// Returns the oldest second first.
+    /// Returns the growth in each second, oldest first.
     synchronized long[] values() {
         return seconds.clone();
     }

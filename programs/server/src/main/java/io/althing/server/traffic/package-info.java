@@ -1,4 +1,4 @@
-/// Counts the connections, requests and errors of all protocols, for metrics, the console and
+/// Counts the connections, requests and errors of all protocols, for the metrics, the console and
 /// `ctl`.
 @NullMarked
 package io.althing.server.traffic;
