@@ -19,7 +19,8 @@ import io.althing.cli.transaction.TransactionCommands;
 import io.althing.cli.zookeeper.ZooKeeperCommands;
 import java.util.List;
 
-/// The commands for what applications keep in the cluster besides keys and locks.
+/// Lists the commands for application features other than keys and locks, such as services,
+/// configuration and messages.
 final class ApplicationCommands {
     private ApplicationCommands() {}
 

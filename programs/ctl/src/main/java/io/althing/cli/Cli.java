@@ -43,10 +43,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// Finds the command and runs it.
+/// Parses the command line of `ctl` and runs the command that it names.
 ///
-/// Exit codes: 0 success; 1 not found, refused or failed; 2 wrong usage. `lock` and `elect` return
-/// the exit code of the command that they ran.
+/// The exit code is 0 for success, 1 if something was not found, was refused or failed, and 2 for
+/// wrong usage. `lock` and `elect` return the exit code of the command that they ran.
 public final class Cli {
     private static final String COMPLETION = "completion";
     private static final String HELP = "--help";
@@ -58,7 +58,10 @@ public final class Cli {
         this(terminal, List.of());
     }
 
-    /// @param more commands that need more than the SDK, such as those for files
+    /// Creates the command line with additional commands.
+    ///
+    /// @param more commands that need more than the SDK, such as those that work on a member's
+    ///     files
     public Cli(Terminal terminal, List<Subcommand> more) {
         this.terminal = terminal;
         this.more = List.copyOf(more);
@@ -86,9 +89,9 @@ public final class Cli {
         return code;
     }
 
-    /// Reads the command in `arguments` as [#run] does, and does not run it.
+    /// Parses the command in `arguments` as [#run] does, but does not run it.
     ///
-    /// @throws ParameterException if the command would be refused as wrong usage
+    /// @throws ParameterException if the command would be rejected as wrong usage
     public CommandLine.ParseResult parse(List<String> arguments) {
         OptionOrder optionOrder = new OptionOrder(terminal);
         int at = optionOrder.commandAt(arguments);
@@ -96,7 +99,8 @@ public final class Cli {
         return root.parseArgs(optionOrder.commandFirst(root, arguments).toArray(String[]::new));
     }
 
-    /// Returns all commands with their options, which takes longer than most of them run.
+    /// Builds the model of all commands and their options. This is slow: it takes longer than most
+    /// commands take to run.
     public CommandLine commands() {
         CommandLine root = new CommandLine(CommandSpec.create().name("althing ctl"));
         all().forEach(each -> each.addTo(root));
@@ -118,6 +122,8 @@ public final class Cli {
         return all;
     }
 
+    /// Builds the picocli model with only the command that the user has named.
+    ///
     /// @param word the first word of the command
     private CommandLine root(String word) {
         CommandLine root = new CommandLine(CommandSpec.create().name("althing ctl"));
@@ -128,10 +134,10 @@ public final class Cli {
         if (meant.isPresent()) {
             meant.get().addTo(root);
         } else {
-            // For proposals after a mistake.
+            // The command is unknown. Register all names, so that picocli can suggest similar ones.
             all.forEach(each -> each.mentionIn(root));
         }
-        // A value that begins with an @ is no argument file.
+        // Treat an argument that begins with @ as a plain value, not as a file of further arguments.
         return root.setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)

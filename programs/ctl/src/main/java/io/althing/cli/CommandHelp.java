@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/// The help text of one command: its own options, and its examples from `examples.txt`.
+/// Builds the help text of one command from its own options and its examples in `examples.txt`.
 public final class CommandHelp {
     private static final int GROUP_EXAMPLES_MAX = 3;
 
@@ -38,7 +38,7 @@ public final class CommandHelp {
         return new CommandLine.RunLast().execute(parsed);
     }
 
-    /// Returns the list of the options that the commands for a cluster share.
+    /// Returns the help text for the options that all cluster commands share.
     String commonOptions() {
         common.usageMessage().sortOptions(false);
         return new CommandLine.Help(common, CommandLine.Help.defaultColorScheme(Ansi.OFF)).optionList();
@@ -52,7 +52,8 @@ public final class CommandHelp {
                 .toList();
     }
 
-    /// A command such as `context set` has options of its own with some of the common names.
+    /// Returns whether a command has all the common options. Having only some does not count,
+    /// because a command such as `context set` reuses their names for options of its own.
     private boolean hasCommonOptions(CommandSpec command) {
         return command.optionsMap().keySet().containsAll(common.optionsMap().keySet());
     }
@@ -60,7 +61,8 @@ public final class CommandHelp {
     private String text(CommandLine command) {
         CommandSpec spec = command.getCommandSpec();
         boolean hasCommonOptions = hasCommonOptions(spec);
-        // Hidden options would be missing in the shell's completion, so they are removed only here.
+        // Remove the common options only for the help text. Declaring them as hidden would also drop them from
+        // shell completion.
         List<OptionSpec> own = ownOptions(spec);
         List.copyOf(spec.options()).stream().filter(each -> !own.contains(each)).forEach(spec::remove);
         spec.usageMessage().sortOptions(false).sortSynopsis(false);
@@ -76,7 +78,8 @@ public final class CommandHelp {
         return text.toString();
     }
 
-    /// A group without examples of its own shows those of its first commands.
+    /// Returns the examples of a command. A group that has no examples of its own gets one from
+    /// each of its first subcommands.
     private static List<String> examples(CommandSpec command) {
         List<String> all = allExamples();
         List<String> own = examples(command, all).toList();

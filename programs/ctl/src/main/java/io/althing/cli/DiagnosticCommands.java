@@ -10,7 +10,7 @@ import io.althing.cli.diagnostics.TopCommand;
 import io.althing.cli.terminal.Terminal;
 import java.util.List;
 
-/// The commands that ask single members about themselves.
+/// Lists the commands that inspect a cluster and its members, such as `doctor` and `top`.
 final class DiagnosticCommands {
     private DiagnosticCommands() {}
 

@@ -11,7 +11,7 @@ import io.althing.cli.terminal.Terminal;
 import io.althing.cli.zookeeper.ZooKeeperMigration;
 import picocli.CommandLine;
 
-/// The systems that `migrate from` reads.
+/// Builds the command `migrate from`, which has one subcommand for each source system.
 final class MigrateCommands {
     private MigrateCommands() {}
 

@@ -14,15 +14,15 @@ import picocli.CommandLine.Model.OptionSpec;
 final class OptionOrder {
     private final Terminal terminal;
 
-    /// The common options by name; empty until one may precede a command.
+    /// The common options by name. The map is filled lazily, when the first option is seen.
     private Map<String, OptionSpec> common = Map.of();
 
     OptionOrder(Terminal terminal) {
         this.terminal = terminal;
     }
 
-    /// Returns the number of arguments that the option at the beginning of `arguments` takes,
-    /// including itself, or 0 if there is no common option.
+    /// Returns how many arguments the common option at the start of `arguments` occupies, including
+    /// its value. Returns 0 if the first argument is not a common option.
     private int length(List<String> arguments) {
         String first = arguments.getFirst();
         if (!first.startsWith("-")) {
@@ -39,7 +39,8 @@ final class OptionOrder {
         return isValueNext ? Math.min(2, arguments.size()) : 1;
     }
 
-    /// Returns the position of the command's first word: the number of arguments if there is none.
+    /// Returns the index of the command's first word, or the number of arguments if there is no
+    /// command.
     int commandAt(List<String> arguments) {
         int at = 0;
         while (at < arguments.size()) {

@@ -3,8 +3,9 @@ package io.althing.cli;
 import io.althing.cli.command.Subcommand;
 import java.util.List;
 
-/// The help text of `ctl` itself, with one line per command. That list does not use picocli, which
-/// takes longer than the start of the JVM to build a model of all commands and to format them.
+/// Builds the top-level help text of `ctl`, with one line per command. It does not use picocli for
+/// the list, because building and formatting picocli's model of all commands takes longer than
+/// starting the JVM.
 final class Overview {
     private static final int WIDTH = 80;
     private static final String INDENT = "  ";
@@ -33,7 +34,8 @@ final class Overview {
             """).toString();
     }
 
-    /// Appends a text that begins after `indent` columns; further lines begin two columns later.
+    /// Appends a word-wrapped text to a line that already has `indent` characters. Continuation
+    /// lines are indented by two more columns.
     private static void wrap(StringBuilder out, int indent, String text) {
         int column = indent + 1;
         out.append(' ');

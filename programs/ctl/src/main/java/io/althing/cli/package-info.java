@@ -1,5 +1,13 @@
-/// The command line `ctl`, for people and scripts. It uses the SDK only, and reads and writes
-/// through a [io.althing.cli.terminal.Terminal].
+/// The command-line client `ctl`, for people and scripts.
+///
+/// [Cli] finds the command that the arguments name, and creates only that command, so that `ctl`
+/// starts quickly. The command declares its options in code, connects to the cluster through the
+/// SDK, and prints its result as text, JSON or YAML. The subpackages hold the commands by topic,
+/// and `command` holds what they share.
+///
+/// All input and output goes through a [io.althing.cli.terminal.Terminal], which tests replace.
+/// Results go to standard output, and notes and errors go to standard error. A command fails by
+/// throwing [io.althing.cli.command.CommandFailure], which carries the message and the exit code.
 @NullMarked
 package io.althing.cli;
 

@@ -9,7 +9,8 @@ import io.althing.client.admin.Alarm;
 import java.util.List;
 import picocli.CommandLine;
 
-/// Alarms, which stop writes.
+/// The commands `alarm list` and `alarm disarm`. A raised alarm, such as `NOSPACE`, makes the
+/// cluster reject writes.
 public final class AlarmCommands {
     private AlarmCommands() {}
 

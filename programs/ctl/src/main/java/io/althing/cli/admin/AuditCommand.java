@@ -28,7 +28,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// Shows the audit log: administrative changes of the cluster.
+/// The command `audit`. It shows the audit log, which records administrative changes to the
+/// cluster.
 public final class AuditCommand implements Callable<Integer>, HasArguments {
     private static final int PAGE = 1000;
     private static final long LOOK_MILLIS = 500;
@@ -105,7 +106,7 @@ public final class AuditCommand implements Callable<Integer>, HasArguments {
         }
     }
 
-    /// Returns the newest entries, the newest last.
+    /// Returns up to `most` of the newest matching entries, oldest first.
     private static Collection<AuditEntry> newest(AuditLog log, AuditFilter filter, int most) {
         ArrayDeque<AuditEntry> found = new ArrayDeque<>();
         AuditLog.Page page = log.newest(filter, Math.min(most, PAGE)).await();
@@ -118,7 +119,7 @@ public final class AuditCommand implements Callable<Integer>, HasArguments {
         return found;
     }
 
-    /// Returns the entries after a place, the newest last.
+    /// Returns the matching entries after the given position in the log, oldest first.
     private static List<AuditEntry> after(long place, AuditLog log, AuditFilter filter) {
         ArrayDeque<AuditEntry> found = new ArrayDeque<>();
         AuditLog.Page page = log.newest(filter, PAGE).await();
@@ -200,7 +201,8 @@ public final class AuditCommand implements Callable<Integer>, HasArguments {
                     "detail", entry.detail());
         }
 
-        /// Fixes the widths of the columns, so that later entries are written at once.
+        /// Fixes the column widths, so that later entries are printed immediately instead of being
+        /// buffered.
         void settle() {
             if (!commonOptions.isStructured()) {
                 textTable.settle();

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 
-/// Authentication: whether clients must log in.
+/// The `auth` commands, which control whether clients must log in.
 public final class AuthCommands {
     private AuthCommands() {}
 
@@ -95,7 +95,7 @@ public final class AuthCommands {
                     "Show whether authentication is enabled, and which protocols admit clients without a login.");
         }
 
-        /// The request needs no login, so none is made.
+        /// Connects lazily, so that no login takes place. The status request does not need one.
         @Override
         public Althing connect() {
             return commonOptions.connect(AlthingOptions::lazily);
@@ -123,7 +123,8 @@ public final class AuthCommands {
     }
 
     private static final class AllowAnonymous extends ClusterCommand {
-        /// Their clients can be admitted before the protocol is turned on.
+        /// The names of the built-in protocols. They are accepted even if no member serves them, so
+        /// that their clients can be admitted before a protocol is enabled.
         private static final List<String> BUILT_IN = List.of(
                 "apollo",
                 "consul",
@@ -174,7 +175,7 @@ public final class AuthCommands {
             if (!access.users().await().contains(user)) {
                 access.addUserWithoutPassword(user).await();
             }
-            // The new role comes first, so that no request is refused in between.
+            // Grant the new role before revoking the old ones, so that no request is rejected in between.
             access.grantRole(user, role).await();
             for (String other : access.rolesOf(user).await()) {
                 if (!other.equals(role)) {

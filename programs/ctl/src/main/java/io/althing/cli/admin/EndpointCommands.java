@@ -20,8 +20,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 
-/// Commands for single members. Each member is asked separately; the exit code is 1 if one did not
-/// respond.
+/// The `endpoint` commands, which query each member separately. The exit code is 1 if any member
+/// does not respond.
 public final class EndpointCommands {
     private EndpointCommands() {}
 
@@ -59,7 +59,7 @@ public final class EndpointCommands {
             try {
                 althing.kv().get(Get.key(Bytes.of("health")).countOnly()).await();
             } catch (AccessDeniedException e) {
-                // A refusal by the cluster, such as a missing permission, is also a response.
+                // A member that denies access is still healthy, because it has responded.
             }
             return System.nanoTime() - began;
         }

@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/// Limits of users and roles.
+/// The `limit` commands, which set and show the resource limits of users and roles.
 public final class LimitCommands {
     private static final Pattern VALUE = Pattern.compile("([1-9][0-9]{0,17}) ?([kMGT]B|[KMGT]iB)?");
 

@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
-/// Compaction, defragmentation, transfer of leadership, and jumps of the clocks.
+/// The maintenance commands `compact`, `defrag`, `move-leader` and `accept-clock-jump`.
 public final class MaintenanceCommands {
     private MaintenanceCommands() {}
 
@@ -155,7 +155,8 @@ public final class MaintenanceCommands {
             arguments.parameter("ID|NAME", "the new leader", value -> member = value);
         }
 
-        /// Only the leader can transfer leadership, so this connects to it.
+        /// Finds the current leader and sends the request to it, because only the leader can
+        /// transfer leadership.
         @Override
         public Integer call() {
             ClusterMember next;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 
-/// Commands for the list of members.
+/// The `member` commands, which show and change the membership of the cluster.
 public final class MemberCommands {
     private MemberCommands() {}
 

@@ -12,13 +12,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Sends requests to members one by one: to those of the endpoints, or to all of the cluster.
+/// Sends a request to several members, one after another. The members are those of `--endpoints`
+/// or, with `--cluster`, all members of the cluster.
 public final class MemberQuery implements HasArguments {
     private boolean isCluster;
 
-    /// The result for one member.
+    /// The result of the request to one member.
     ///
-    /// @param failure empty on success
+    /// @param answer the member's response; empty if the request failed
+    /// @param failure the reason why the request failed; empty on success
     public record Response<T>(String endpoint, Optional<T> answer, String failure) {}
 
     @Override

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/// The commands that users and roles share: both are identified by a name.
+/// Base classes for the `delete` and `list` commands, which are the same for users and roles.
 final class NameCommands {
     private NameCommands() {}
 
@@ -21,6 +21,8 @@ final class NameCommands {
         private String name = "";
         private final ConfirmOption confirmOption = new ConfirmOption();
 
+        /// Creates the command.
+        ///
         /// @param noun `user` or `role`
         Delete(Terminal terminal, String noun, BiFunction<Access, String, Answer<Long>> deletion) {
             super(terminal);
@@ -48,6 +50,8 @@ final class NameCommands {
         private final String noun;
         private final Function<Access, Answer<List<String>>> names;
 
+        /// Creates the command.
+        ///
         /// @param noun `user` or `role`
         ListNames(Terminal terminal, String noun, Function<Access, Answer<List<String>>> names) {
             super(terminal);

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine;
 
-/// Roles and their permissions.
+/// The `role` commands, which manage roles and their permissions.
 public final class RoleCommands {
     private RoleCommands() {}
 
@@ -72,7 +72,8 @@ public final class RoleCommands {
         return "from " + from + " to before " + end;
     }
 
-    /// The range of keys of a permission, with etcdctl's options.
+    /// The options `--prefix` and `--from-key`, which select the key range of a permission as in
+    /// etcdctl.
     static final class KeyRangeOptions implements HasArguments {
         private boolean isPrefix;
         private boolean isFromKey;

@@ -18,8 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine;
 
-/// Users. New passwords are read from the terminal, twice, or from standard input. As in etcdctl,
-/// they may also be on the command line, where other users of the machine can read them.
+/// The `user` commands, which manage users and their roles.
+///
+/// A new password is typed twice at the terminal, or read from standard input. As in etcdctl, it
+/// may also be given on the command line, but other users of the machine can read it there.
 public final class UserCommands {
     private UserCommands() {}
 

@@ -13,10 +13,11 @@ import picocli.CommandLine.Model.ISetter;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/// The options and parameters of one command, for picocli.
+/// A builder with which a command declares its options and positional parameters for picocli.
 ///
-/// They are declared in code: to read annotations, the JVM generates classes, which takes a quarter
-/// of the time of a short command. Rarely used properties are set with the returned builders.
+/// Commands do not use picocli's annotations, because the JVM generates classes to read
+/// annotations, which takes a quarter of the run time of a short command. Most methods return
+/// picocli's own builder, on which rarely used properties can be set.
 public final class Arguments {
     private final CommandSpec spec;
     private final List<OptionSpec.Builder> options = new ArrayList<>();
@@ -26,17 +27,19 @@ public final class Arguments {
         this.spec = spec;
     }
 
-    /// @param command [HasArguments], or a [CommandLine] that is ready
+    /// Converts a command to a picocli command.
+    ///
+    /// @param command a [HasArguments], or a [CommandLine], which is returned unchanged
     static CommandLine commandLine(Object command) {
         return command instanceof CommandLine ready ? ready : commandLine((HasArguments) command);
     }
 
-    /// Returns a command that is ready to be executed, or to get subcommands.
+    /// Returns a picocli command that can be executed or given subcommands.
     public static CommandLine commandLine(HasArguments command) {
         return new CommandLine(specOf(command));
     }
 
-    /// Returns the options and parameters of `declaring` for their names only.
+    /// Returns picocli's model of the options and parameters that `declaring` declares.
     public static CommandSpec specOf(HasArguments declaring) {
         CommandSpec spec = CommandSpec.wrapWithoutInspection(declaring);
         Arguments arguments = new Arguments(spec);
@@ -66,15 +69,15 @@ public final class Arguments {
 
     /// Declares an option without a value.
     ///
-    /// @param names separated by commas
+    /// @param names the names of the option, separated by commas, such as `-y,--yes`
     public OptionSpec.Builder flag(String names, String description, Consumer<Boolean> field) {
         return option(names, "", description, boolean.class, field);
     }
 
-    /// Declares an option with a text as its value.
+    /// Declares an option with a string value.
     ///
-    /// @param names separated by commas
-    /// @param label of the value in the help text
+    /// @param names the names of the option, separated by commas
+    /// @param label the placeholder for the value in the help text
     public OptionSpec.Builder option(String names, String label, String description, Consumer<String> field) {
         return option(names, label, description, String.class, field);
     }
@@ -92,15 +95,15 @@ public final class Arguments {
                 OptionSpec.builder(names.split(",")).type(List.class).auxiliaryTypes(type), label, description, field);
     }
 
-    /// Declares an option with a name and a value, which can be repeated.
+    /// Declares a repeatable option whose values have the form `NAME=VALUE`.
     public OptionSpec.Builder map(String name, String label, String description, Consumer<Map<String, String>> field) {
         OptionSpec.Builder builder =
                 OptionSpec.builder(name).type(Map.class).auxiliaryTypes(String.class, String.class);
         return add(builder, label, description, field);
     }
 
-    /// Declares options that are given together or not at all: the required ones are needed only
-    /// with any of the others.
+    /// Declares the options of `part` as an optional group. A required option in the group is
+    /// required only if another option of the group is given.
     public void together(HasArguments part) {
         Arguments members = new Arguments(spec);
         part.declare(members);
@@ -109,17 +112,17 @@ public final class Arguments {
         spec.addArgGroup(group.build());
     }
 
-    /// Declares the next parameter, a text that its label explains.
+    /// Declares the next positional parameter as a string without a description.
     public PositionalParamSpec.Builder parameter(String label, Consumer<String> field) {
         return parameter(label, "", field);
     }
 
-    /// Declares the next parameter, a text.
+    /// Declares the next positional parameter as a string.
     public PositionalParamSpec.Builder parameter(String label, String description, Consumer<String> field) {
         return parameter(label, description, String.class, field);
     }
 
-    /// Declares the next parameter, of any type that picocli converts.
+    /// Declares the next positional parameter, of any type that picocli converts.
     public <T> PositionalParamSpec.Builder parameter(
             String label, String description, Class<T> type, Consumer<T> field) {
         PositionalParamSpec.Builder builder =
@@ -127,7 +130,7 @@ public final class Arguments {
         return add(builder, label, description, field);
     }
 
-    /// Declares any number of texts.
+    /// Declares a list of positional string parameters of any length.
     public PositionalParamSpec.Builder parameters(String label, String description, Consumer<List<String>> field) {
         PositionalParamSpec.Builder builder = PositionalParamSpec.builder()
                 .type(List.class)
@@ -153,8 +156,9 @@ public final class Arguments {
         return builder;
     }
 
-    /// Passes a value on to its field. Picocli reads it again to add further values to a list. Before
-    /// the first one, it expects null.
+    /// Passes each parsed value to the command's field. It also remembers the value, because
+    /// picocli reads it back to add further elements to a list. picocli expects null before the
+    /// first value.
     private static final class Binding<T> implements IGetter, ISetter {
         private final Consumer<T> field;
         private @Nullable Object value;
@@ -164,14 +168,14 @@ public final class Arguments {
         }
 
         @Override
-        // Picocli's interface has no type for the value.
+        // The cast is unchecked because picocli's interface does not know the type of the value.
         @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals", "NullAway"})
         public <V> V get() {
             return (V) value;
         }
 
         @Override
-        // As above.
+        // The casts are unchecked for the same reason as in get().
         @SuppressWarnings({"unchecked", "NullAway"})
         public <V> V set(V next) {
             V previous = (V) value;

@@ -4,7 +4,8 @@ import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import java.util.concurrent.Callable;
 
-/// A command that connects to the cluster.
+/// The base class of commands that need a connection to the cluster. It declares the common
+/// options, connects, calls `execute`, and closes the connection.
 public abstract class ClusterCommand implements Callable<Integer>, HasArguments {
     protected final CommonOptions commonOptions;
 

@@ -3,9 +3,10 @@ package io.althing.cli.command;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// How to reach one cluster. Values are in the format of their options, and empty if not set.
+/// A context: the saved connection settings for one cluster. Each value has the format of the
+/// command-line option with the same name, and is empty if it is not set.
 ///
-/// @param password unencrypted; empty unless the user chose to store it
+/// @param password the unencrypted password; empty unless the user chose to store it
 public record ClusterContext(String endpoints, String user, String password, String cacert, String cert, String key) {
     public static final ClusterContext NONE = new ClusterContext("", "", "", "", "", "");
 
@@ -37,7 +38,7 @@ public record ClusterContext(String endpoints, String user, String password, Str
         return all;
     }
 
-    /// Hides the password.
+    /// Returns a description that omits the password.
     @Override
     public String toString() {
         return "Context[endpoints=" + endpoints + ", user=" + user + "]";

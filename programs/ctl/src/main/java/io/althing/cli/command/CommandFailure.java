@@ -20,7 +20,8 @@ import io.althing.client.error.UnavailableException;
 import io.althing.client.error.UnknownOutcomeException;
 import io.althing.client.error.WorkerNumberException;
 
-/// A command that failed. The message is one line: what is wrong, and what to do.
+/// Thrown when a command fails. It carries the exit code, and a one-line message that says what is
+/// wrong and what to do.
 public final class CommandFailure extends RuntimeException {
     public static final int FAILED = 1;
     public static final int MISUSED = 2;
@@ -39,12 +40,13 @@ public final class CommandFailure extends RuntimeException {
         return new CommandFailure(message, FAILED);
     }
 
-    /// The command was used wrongly.
+    /// Returns a failure for wrong usage, such as an invalid option. Its exit code is 2.
     public static CommandFailure misused(String message) {
         return new CommandFailure(message, MISUSED);
     }
 
-    /// The command has copied what it can, and has left other data out.
+    /// Returns a failure for a command that has copied some of the data and skipped the rest. Its
+    /// exit code is 3.
     public static CommandFailure incomplete(String message) {
         return new CommandFailure(message, INCOMPLETE);
     }
@@ -63,7 +65,7 @@ public final class CommandFailure extends RuntimeException {
             case AccessDeniedException _ -> "log in with --user NAME as a user with this permission";
             case CompactedException _ -> "omit --rev, or use a later revision";
             case OverloadedException _ -> "try again later, or request less with --limit";
-            // The errors for the quotas of users and topics have their own advice.
+            // Add advice only for the storage quota. The errors for user and topic quotas already contain advice.
             case QuotaExceededException _ ->
                 what.contains("space exceeded") ? "delete keys and compact, or raise --quota-backend-bytes" : "";
             case SessionLostException _, NotHeldException _ -> "another client may hold it now: acquire it again";

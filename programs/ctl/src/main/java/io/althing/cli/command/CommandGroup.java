@@ -2,11 +2,13 @@ package io.althing.cli.command;
 
 import picocli.CommandLine;
 
-/// A command with subcommands.
+/// A command that only groups subcommands, such as `member`.
 public final class CommandGroup implements HasArguments {
     private CommandGroup() {}
 
-    /// @param commands [HasArguments] or [CommandLine]
+    /// Creates a group of subcommands.
+    ///
+    /// @param commands the subcommands, each a [HasArguments] or a [CommandLine]
     public static CommandLine of(Object... commands) {
         CommandLine group = Arguments.commandLine(new CommandGroup());
         for (Object each : commands) {

@@ -21,15 +21,18 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The options of all commands: the cluster, the user, and the output format.
+/// The options that all cluster commands share: endpoints, login, TLS and output format. This class
+/// also connects to the cluster and prints results accordingly.
 ///
-/// Each value comes from the command line, then from the environment, then from the context. A
-/// context that was not selected explicitly does not apply to other endpoints.
+/// A value on the command line takes precedence over the environment, which takes precedence over
+/// the saved context. If endpoints are given, the current context is ignored unless it was selected
+/// by name.
 public final class CommonOptions implements HasArguments {
     private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// Interactive users do not wait for members to start, unless they set a timeout.
+    /// How long to retry refused connections if `--timeout` is not given. It is short because a
+    /// user at a terminal does not want to wait for members to start.
     private static final Duration REFUSED = Duration.ofMillis(200);
 
     /// Output formats.
@@ -102,7 +105,7 @@ public final class CommonOptions implements HasArguments {
         return terminal;
     }
 
-    /// Whether the output is for programs.
+    /// Returns whether the output format is JSON or YAML, as opposed to text for people.
     public boolean isStructured() {
         return format != Format.HUMAN;
     }
@@ -115,14 +118,15 @@ public final class CommonOptions implements HasArguments {
         print(format(object));
     }
 
-    /// Formats an object for programs.
+    /// Formats an object as YAML if that is the output format, and otherwise as JSON.
     public String format(JsonObject object) {
         return format.write(object);
     }
 
-    /// Prints a line for people or an object for programs, depending on the output format.
+    /// Prints a line of text or a structured object, depending on the output format.
     ///
-    /// @param namesAndValues of the object, as for [Json#object]
+    /// @param namesAndValues the fields of the object as alternating names and values; see
+    ///     [Json#object]
     public void print(String human, Object... namesAndValues) {
         if (isStructured()) {
             print(Json.object(namesAndValues));
@@ -135,15 +139,16 @@ public final class CommonOptions implements HasArguments {
         return new TextTable(terminal.out(), titles);
     }
 
-    /// Prints a message that is not part of the result.
+    /// Prints a message to standard error, so that it does not mix with the result.
     public void printNote(String line) {
         terminal.err().println("althing: " + line);
     }
 
-    /// Asks for confirmation of an action that cannot be undone.
+    /// Asks the user to confirm an action that cannot be undone. Fails the command if the user
+    /// declines or there is no terminal.
     ///
-    /// @param what such as `delete the user ann`
-    /// @param isSure whether it was confirmed with an option
+    /// @param what the action, such as `delete the user ann`
+    /// @param isSure whether `--yes` was given, in which case nothing is asked
     public void confirm(String what, boolean isSure) {
         confirm(terminal, what, isSure);
     }
@@ -163,7 +168,8 @@ public final class CommonOptions implements HasArguments {
         }
     }
 
-    /// Returns an argument of the command line as bytes.
+    /// Converts a command-line argument to bytes. With `--escaped`, escape sequences such as `\n`
+    /// are interpreted.
     public Bytes bytes(String argument) {
         try {
             return isEscaped ? EscapedText.unescaped(argument) : Bytes.of(argument);
@@ -184,13 +190,16 @@ public final class CommonOptions implements HasArguments {
         return connect(options -> options);
     }
 
-    /// @param more [AlthingOptions#lazily] saves a request if the command sends one that fails without
-    ///     a member
+    /// Connects to any member that responds, with modified client options.
+    ///
+    /// @param more modifies the options. For example, [AlthingOptions#lazily] saves one request if
+    ///     the command's own first request would reveal an unreachable cluster anyway.
     public Althing connect(UnaryOperator<AlthingOptions> more) {
         return checked(connect(addresses(), more));
     }
 
-    /// Connects to the first of the [#addresses()] only. Of the members of `up`, that is one that runs.
+    /// Connects only to the first of the [#addresses()]. For a local cluster started by `up`, the
+    /// first address belongs to a running member.
     public Althing connectToFirst() {
         return checked(connectTo(addresses().getFirst()));
     }
@@ -202,7 +211,7 @@ public final class CommonOptions implements HasArguments {
         return althing;
     }
 
-    /// Connects to one of the [#addresses()] only.
+    /// Connects only to the member at this address.
     public Althing connectTo(String address) {
         return connect(List.of(address), options -> options);
     }
@@ -216,14 +225,15 @@ public final class CommonOptions implements HasArguments {
         try {
             return Althing.connect(addresses, more.apply(user().isEmpty() ? options : login(options)));
         } catch (IllegalArgumentException e) {
-            // The method that the SDK's message suggests is not available here.
+            // Remove the SDK's suggestion to call a Java method, which a user of ctl cannot do.
             throw CommandFailure.misused(String.valueOf(e.getMessage()).replaceFirst(", or allowPlaintextLogin.*", ""));
         } catch (UncheckedIOException e) {
             throw CommandFailure.misused(e.getMessage() + ": " + e.getCause());
         }
     }
 
-    /// Without authentication any password is accepted, so a wrong one would go unnoticed.
+    /// Warns if a user was given although authentication is disabled. Any password is accepted
+    /// then, so a wrong one would go unnoticed.
     private void warnIfAuthDisabled(Althing althing) {
         try {
             if (!althing.access().status().await().isEnabled()) {
@@ -245,7 +255,8 @@ public final class CommonOptions implements HasArguments {
         return Duration.ofSeconds(timeoutSeconds);
     }
 
-    /// Returns the addresses of members, with `https` if a TLS option is set.
+    /// Returns the addresses of the members. If a TLS option is set, addresses without a scheme get
+    /// `https://`.
     public List<String> addresses() {
         boolean isTlsMeant = authorities() != null || certificate() != null;
         String given =
@@ -256,7 +267,8 @@ public final class CommonOptions implements HasArguments {
                 .toList();
     }
 
-    /// Whether an option, the environment or a context names the members.
+    /// Returns whether the endpoints were given explicitly, by an option, the environment or a
+    /// context.
     public boolean hasEndpoints() {
         return !givenEndpoints().isEmpty();
     }
@@ -276,7 +288,8 @@ public final class CommonOptions implements HasArguments {
         return known;
     }
 
-    /// Returns the context that was selected by name, or an empty text.
+    /// Returns the name of the context that `--context` or `ALTHING_CONTEXT` selects, or an empty
+    /// string.
     private String selectedContext() {
         return contextName.isEmpty() ? terminal.variable("ALTHING_CONTEXT") : contextName;
     }
@@ -286,7 +299,7 @@ public final class CommonOptions implements HasArguments {
         boolean isElsewhere =
                 !endpoints.isEmpty() || !terminal.variable("ALTHING_ENDPOINTS").isEmpty();
         if (selected.isEmpty() && isElsewhere) {
-            // Does not send the context's password to another cluster.
+            // Ignore the current context, so that its password is not sent to another cluster.
             return ClusterContext.NONE;
         }
         Path file = ContextFile.file(terminal.environment());
@@ -335,7 +348,8 @@ public final class CommonOptions implements HasArguments {
         return chain == null || secret == null ? trust : trust.withCertificate(chain, secret);
     }
 
-    /// Returns the user to log in with, or an empty text for no login.
+    /// Returns the user to log in as, possibly in the form `NAME:PASSWORD`. Returns an empty string
+    /// for no login.
     public String user() {
         return user.isEmpty() ? context().user() : user;
     }
@@ -350,7 +364,8 @@ public final class CommonOptions implements HasArguments {
         return options.login(userName(), password());
     }
 
-    /// Returns the password of that user. It is read from the terminal at most once.
+    /// Returns the password of the user that [#user()] names. The terminal is asked for it at most
+    /// once.
     public String password() {
         String known = password;
         if (known == null) {

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 
-/// Prints the script for the shell's completion. It is generated from the commands, so it contains
-/// all of them, and the shell calls no program to complete a word.
+/// The command `completion`, which prints a script for shell completion. The script is generated
+/// from the model of all commands, so the shell does not have to run a program to complete a word.
 public final class CompletionCommand implements Callable<Integer>, HasArguments {
     /// The supported shells.
     public enum Shell {
@@ -15,7 +15,8 @@ public final class CompletionCommand implements Callable<Integer>, HasArguments 
         ZSH
     }
 
-    /// The generated script is for a program with one name; this adapts it to `althing ctl`.
+    /// Shell code that adapts the generated script, which expects a one-word program name, to the
+    /// two words `althing ctl`.
     private static final String ADAPTER = """
 
         # Completes the words after `althing ctl` like those after a single program name.
@@ -37,7 +38,9 @@ public final class CompletionCommand implements Callable<Integer>, HasArguments 
 
     Shell shell = Shell.BASH;
 
-    /// @param root returns a command line with all commands
+    /// Creates the command.
+    ///
+    /// @param root supplies the model of all commands
     public CompletionCommand(Terminal terminal, Supplier<CommandLine> root) {
         this.terminal = terminal;
         this.root = root;
@@ -52,7 +55,7 @@ public final class CompletionCommand implements Callable<Integer>, HasArguments 
     @Override
     public Integer call() {
         String script = AutoComplete.bash("althing_ctl", root.get());
-        // The script makes zsh emulate the completion of bash.
+        // The same script works for zsh, because it makes zsh emulate the completion of bash.
         terminal.out().println(script + ADAPTER);
         return 0;
     }

@@ -1,6 +1,6 @@
 package io.althing.cli.command;
 
-/// Confirms a destructive command in advance, for scripts.
+/// The option `--yes`, with which a script confirms a destructive command in advance.
 public final class ConfirmOption implements HasArguments {
     private boolean isConfirmed;
 

@@ -12,7 +12,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// Named clusters, so that endpoints and certificates are entered once.
+/// The `context` commands. A context saves the endpoints, user and certificates of a cluster under
+/// a name, so that they have to be entered only once.
 public final class ContextCommands {
     private ContextCommands() {}
 
@@ -20,7 +21,7 @@ public final class ContextCommands {
         return CommandGroup.of(new ListContexts(terminal), new Use(terminal), new Set(terminal), new Delete(terminal));
     }
 
-    /// What these commands share: the file and the terminal.
+    /// The base class of the `context` commands. It reads and writes the file of contexts.
     abstract static class FileCommand implements Callable<Integer>, HasArguments {
         final Terminal terminal;
 
@@ -171,7 +172,8 @@ public final class ContextCommands {
                         "a context needs a name, and --user takes no password: --store-password-in-plain reads it");
             }
             String userName = user == null ? before.user() : user;
-            // The password is valid for this user and cluster only.
+            // Keep the stored password only if neither --user nor --endpoints is given, because it is valid only
+            // for them.
             boolean isSame = user == null && endpoints == null;
             String password = isPasswordStored ? readPassword(userName) : isSame ? before.password() : "";
             ClusterContext after = new ClusterContext(

@@ -21,10 +21,11 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
-/// All contexts, and the current one. The file must be accessible to its owner only, and is refused
-/// otherwise: a change of the endpoints could redirect passwords.
+/// The content of the file that stores all contexts and the name of the current one. The file is
+/// rejected unless only its owner can access it, because whoever changes the endpoints can redirect
+/// passwords.
 ///
-/// @param current a name in `all`, or empty for none
+/// @param current the name of the current context; empty if there is none
 public record ContextFile(String current, SortedMap<String, ClusterContext> all) {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
 
@@ -43,9 +44,10 @@ public record ContextFile(String current, SortedMap<String, ClusterContext> all)
         return home.resolve("althing").resolve("contexts.yaml");
     }
 
-    /// Reads a file; a missing one has no contexts.
+    /// Reads the contexts from a file. A missing file counts as empty.
     ///
-    /// @throws IOException if it cannot be read or is not safe; the message says why and what to do
+    /// @throws IOException if the file cannot be read or other users can access it; the message
+    ///     says why and what to do
     public static ContextFile read(Path file) throws IOException {
         String text;
         try {

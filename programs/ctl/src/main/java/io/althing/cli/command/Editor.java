@@ -5,11 +5,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The user's editor: `$VISUAL`, `$EDITOR` or vi.
+/// Runs the user's text editor, which is `$VISUAL`, otherwise `$EDITOR`, otherwise vi.
 public final class Editor {
     private Editor() {}
 
-    /// Opens a file and waits until the editor is closed. If that fails, the file is deleted.
+    /// Opens a file in the editor and waits until the editor exits. If the editor exits with an
+    /// error, deletes the file and fails the command.
     public static void edit(Terminal terminal, Path file) throws IOException, InterruptedException {
         String visual = terminal.variable("VISUAL");
         String named = terminal.variable("EDITOR");

@@ -1,6 +1,7 @@
 package io.althing.cli.command;
 
-/// A command, or a part that several commands share, with fields that the command line sets.
+/// A command, or a group of options that several commands share, whose fields are set from the
+/// command line.
 public interface HasArguments {
     /// Declares the options and parameters.
     void declare(Arguments arguments);

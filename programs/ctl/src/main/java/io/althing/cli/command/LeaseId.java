@@ -1,6 +1,6 @@
 package io.althing.cli.command;
 
-/// Ids of leases and sessions, in hexadecimal as in etcd's tools.
+/// Parses and formats the ids of leases and sessions. They are hexadecimal, as in etcd's tools.
 public final class LeaseId {
     private LeaseId() {}
 

@@ -1,7 +1,8 @@
 package io.althing.cli.command;
 
-/// `--make-permanent`: the consent to copy items that their source may remove by itself, although the
-/// copies will stay. A lock or a leader key that is copied in this way is held for ever.
+/// The option `--make-permanent`. With it, the user agrees to copy items that could expire in the
+/// source system, although their copies will never expire. A lock or a leader key that is copied in
+/// this way is held forever.
 public final class PermanenceOption implements HasArguments {
     private boolean isGiven;
 
@@ -17,8 +18,11 @@ public final class PermanenceOption implements HasArguments {
         return isGiven;
     }
 
-    /// @param cause why the lifetime of items is unknown, and which source shows it
-    /// @throws CommandFailure unless the option is given
+    /// Fails the command unless the option was given.
+    ///
+    /// @param cause the start of the error message, which says why the lifetime of the items is
+    ///     unknown and which other source would reveal it
+    /// @throws CommandFailure if the option was not given
     public void require(String cause) {
         if (!isGiven) {
             throw CommandFailure.failed(

@@ -5,11 +5,11 @@ import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// A command of `ctl`. The object is created only when it is needed: to describe all commands takes
-/// longer than most of them run.
+/// A top-level command of `ctl`. The command object is created only when it is needed, because
+/// creating all commands takes longer than most commands take to run.
 ///
-/// @param description lines; the overview shows the first
-/// @param command returns [HasArguments] or a [CommandLine]
+/// @param description the lines of the description; the overview shows only the first line
+/// @param command creates the command, as a [HasArguments] or a [CommandLine]
 public record Subcommand(String name, List<String> description, Supplier<Object> command) {
     public static Subcommand of(String name, Supplier<Object> command, String... description) {
         return new Subcommand(name, List.of(description), command);
@@ -20,7 +20,8 @@ public record Subcommand(String name, List<String> description, Supplier<Object>
         add(root, Arguments.commandLine(command.get()));
     }
 
-    /// Adds only the name and the description to `root`, for its help.
+    /// Adds only the command's name and description to `root`, without creating the command. That
+    /// is enough for help texts and suggestions.
     public void mentionIn(CommandLine root) {
         add(root, new CommandLine(CommandSpec.create()));
     }

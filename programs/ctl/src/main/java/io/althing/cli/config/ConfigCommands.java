@@ -4,7 +4,7 @@ import io.althing.cli.command.CommandGroup;
 import io.althing.cli.terminal.Terminal;
 import picocli.CommandLine;
 
-/// Commands for configuration.
+/// Builds the group of `config` commands.
 public final class ConfigCommands {
     private ConfigCommands() {}
 

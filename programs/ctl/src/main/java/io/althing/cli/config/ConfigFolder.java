@@ -17,16 +17,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A folder of configuration, such as in a Git repository: one file for each namespace, at
-/// `ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/`.
+/// Reads and writes a folder of configuration files, for example in a Git repository. Each
+/// namespace is one file in `ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/`.
 ///
-/// A file has the name of its namespace. Only the ending of `NAME.properties`, `application.yml`
-/// and `application.json` may or may not belong to that name: Nacos' clients ask for the name with
-/// it, and those of Spring without it. So an export lists the names in [#LIST] beside the files. An
-/// ending after two dots, as in `routes..json`, never belongs to the name. Characters that file
-/// systems do not accept are encoded as `%3A`.
+/// A file is named after its namespace, with these rules:
+///
+/// - The extension of `NAME.properties`, `application.yml` and `application.json` may or may not be
+///   part of the namespace's name. Nacos clients request the name with the extension, and Spring
+///   clients without it. An export therefore lists the exact names in a [#LIST] file in the same
+///   folder.
+/// - An extension after two dots, as in `routes..json`, is never part of the name.
+/// - Characters that file systems reject are percent-encoded, such as `:` as `%3A`.
 record ConfigFolder(Path folder) {
-    /// A file with names of namespaces, one in each line.
+    /// The name of the file that lists the namespaces of a folder, one per line.
     static final String LIST = ".namespaces";
 
     static final String LAYOUT = "ORGANISATION/APPLICATION/ENVIRONMENT/CLUSTER/FILE";
@@ -35,19 +38,21 @@ record ConfigFolder(Path folder) {
     private static final String ADDED = "..";
     private static final String NOT_IN_PATHS = "%\\:*?\"<>|";
 
-    /// A file of the folder.
+    /// One configuration file in the folder.
     ///
-    /// @param path within the folder
-    /// @param shorter the namespace without the ending, if the file may also stand for that one
+    /// @param path the path relative to the folder
+    /// @param shorter the namespace without the file's extension, if the file could also mean that
+    ///     namespace; otherwise null
     record Entry(
             Path path,
             ConfigFile file,
             ConfigName name,
             @Nullable ConfigName shorter) {}
 
-    /// Returns the files in the order of their paths, without hidden ones and documents.
+    /// Returns the configuration files, ordered by path. Hidden files and documents such as
+    /// `README.md` are skipped.
     ///
-    /// @throws IllegalArgumentException if another file is at a wrong depth
+    /// @throws IllegalArgumentException if any other file is at the wrong depth
     List<Entry> read() throws IOException {
         List<Entry> entries = new ArrayList<>();
         try (Stream<Path> all = Files.walk(folder)) {
@@ -66,7 +71,8 @@ record ConfigFolder(Path folder) {
                 .anyMatch(part -> String.valueOf(part.getFileName()).startsWith("."));
     }
 
-    /// Whether a file is one that repositories have, such as `LICENSE`, and no misplaced namespace.
+    /// Returns whether a file is an ordinary document of a repository, such as `LICENSE`, and not a
+    /// misplaced configuration file.
     private static boolean isDocument(Path relative) {
         String file = String.valueOf(relative.getFileName());
         return relative.getNameCount() == 1
@@ -104,7 +110,8 @@ record ConfigFolder(Path folder) {
         return new ConfigName(folders.get(0), folders.get(1), folders.get(2), folders.get(3), name);
     }
 
-    /// Returns the name of a file without its ending if some clients ask for that; else null.
+    /// Returns the file name without its extension if some clients request the namespace by that
+    /// shorter name; otherwise null.
     private static @Nullable String shorter(String file) {
         String name = file.substring(0, Math.max(0, file.lastIndexOf('.')));
         boolean isAskedFor = switch (Format.ofFile(file)) {
@@ -115,10 +122,12 @@ record ConfigFolder(Path folder) {
         return isAskedFor ? name : null;
     }
 
-    /// @param all the namespaces of the export
+    /// Writes the file of one namespace.
+    ///
+    /// @param all all namespaces of the export, so that two of them do not get the same file name
     void write(ConfigName name, ConfigFile file, Set<ConfigName> all) throws IOException {
         String own = name.name();
-        // A second file beside the imported one would be the same namespace.
+        // Reuse an existing .yml file. A second file with another extension would denote the same namespace.
         boolean isYml =
                 file.format() == Format.YAML && Files.exists(folderOf(name).resolve(encoded(own + ".yml")));
         String usual = own + "." + (isYml ? "yml" : file.format().extension());
@@ -139,7 +148,8 @@ record ConfigFolder(Path folder) {
         return folderOf(one).equals(folderOf(other));
     }
 
-    /// Writes the [#LIST] of each cluster, so that the files mean the same for any import.
+    /// Writes the [#LIST] file into each cluster's folder, so that every import maps the files to
+    /// the same namespaces.
     void writeLists(Set<ConfigName> all) throws IOException {
         for (var each :
                 all.stream().collect(Collectors.groupingBy(this::folderOf)).entrySet()) {
@@ -161,7 +171,7 @@ record ConfigFolder(Path folder) {
         var encoded = new StringBuilder();
         for (int i = 0; i < name.length(); i++) {
             char each = name.charAt(i);
-            // Names that begin with a dot would be hidden, or lead out of the folder.
+            // Encode a leading dot too: it would hide the file or, as "..", lead out of the folder.
             boolean isPlain = NOT_IN_PATHS.indexOf(each) < 0 && (i > 0 || each != '.');
             encoded.append(isPlain ? String.valueOf(each) : String.format(Locale.ROOT, "%%%02X", (int) each));
         }

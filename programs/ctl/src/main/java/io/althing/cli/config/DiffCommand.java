@@ -17,9 +17,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Compares releases, or a folder with the cluster.
+/// The command `config diff`. It compares two releases of a namespace, or a folder with the
+/// cluster's current releases.
 final class DiffCommand extends ClusterCommand {
-    /// Two releases of a namespace.
+    /// The options that select a namespace and two of its releases.
     static final class Releases implements HasArguments {
         private final NamespaceOptions namespaceOptions = new NamespaceOptions();
         private long from;
@@ -80,7 +81,8 @@ final class DiffCommand extends ClusterCommand {
         }
     }
 
-    /// Returns a release and those before it.
+    /// Returns up to `count` releases, newest first, starting with the release `revision`. A
+    /// revision of 0 means the newest release.
     private static List<Release> release(Althing althing, ConfigName name, long revision, int count) {
         List<Release> found = althing.configAdmin()
                 .history(name, revision == 0 ? 0 : revision + 1, count)

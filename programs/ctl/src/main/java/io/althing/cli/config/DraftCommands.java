@@ -17,7 +17,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 
-/// Commands for namespaces whose releases need approval.
+/// The commands that edit, review and release the draft of a namespace. Drafts are used where a
+/// release needs approval.
 final class DraftCommands {
     private DraftCommands() {}
 

@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 
 /// Commands that copy configuration between the cluster and a folder.
 final class FolderCommands {
-    /// The files of one request are released together.
+    /// The maximum number of changed files in one import. They are all released together, in one
+    /// request.
     private static final int FILES_MAX = 100;
 
     private FolderCommands() {}

@@ -21,13 +21,15 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the namespaces for the files of a folder, and those that differ from the cluster.
+/// Maps the files of a folder to namespaces, and finds the files that differ from the cluster's
+/// current releases.
 final class FolderComparison implements HasArguments {
     private static final Pattern MARKED =
             Pattern.compile("\\{althing-encrypt}(.*?)\\{/althing-encrypt}", Pattern.DOTALL);
     private static final Pattern ENCRYPTED = Pattern.compile("\\{cipher:[0-9]+:[A-Za-z0-9_-]{38,}}");
 
-    /// Who reads the files. They ask for one file by different names.
+    /// The kinds of client that may read the files. They request the same file under different
+    /// namespace names.
     enum Clients {
         SPRING,
         APOLLO,
@@ -36,7 +38,7 @@ final class FolderComparison implements HasArguments {
 
     /// A file of a folder that differs from the current release.
     ///
-    /// @param release the current one; 0 if there is none
+    /// @param release the revision of the current release; 0 if there is none
     /// @param before the text of the current release
     record Difference(ConfigName name, ConfigFile file, long release, String before) {}
 
@@ -54,7 +56,8 @@ final class FolderComparison implements HasArguments {
                 value -> clients = value);
     }
 
-    /// Namespaces without a file in the folder are left out.
+    /// Returns the files that differ from their current release. Namespaces that have no file in
+    /// the folder are ignored.
     List<Difference> compare(Althing althing, Path folder) throws IOException {
         List<Difference> differences = new ArrayList<>();
         Map<ConfigName, Path> paths = new HashMap<>();
@@ -72,7 +75,7 @@ final class FolderComparison implements HasArguments {
                 differences.add(new Difference(name, file, 0, ""));
             } else if (!isReleased(althing, name, file, current)) {
                 Release release = current.releases().getFirst();
-                // Labels belong to protocols, and are not in the folder.
+                // Keep the release's labels. Protocols set them, and the folder does not contain them.
                 var labelled = new ConfigFile(
                         file.format(), file.text(), release.file().labels());
                 differences.add(new Difference(
@@ -100,7 +103,8 @@ final class FolderComparison implements HasArguments {
         return entries;
     }
 
-    /// Never guesses: a file in the wrong one of two namespaces would reach no program.
+    /// Returns the namespace of a file. If the name is ambiguous, it fails instead of guessing,
+    /// because no program would read a file in the wrong namespace.
     private ConfigName namespace(Althing althing, Entry entry) {
         ConfigName whole = entry.name();
         ConfigName shorter = entry.shorter();
@@ -113,7 +117,8 @@ final class FolderComparison implements HasArguments {
         }
         Format format = entry.file().format();
         boolean hasWhole = !releases(althing, whole).isEmpty();
-        // Apollo has `application.yml` beside the properties of `application`.
+        // Compare the format too: in Apollo, `application.yml` and the properties namespace `application` can both
+        // exist.
         boolean hasShorter =
                 releases(althing, shorter).stream().anyMatch(each -> each.file().format() == format);
         ConfigName existing = hasWhole == hasShorter ? null : hasWhole ? whole : shorter;
@@ -139,8 +144,9 @@ final class FolderComparison implements HasArguments {
         return althing.configAdmin().describe(name).await().releases();
     }
 
-    /// Marked secrets are compared with those that the user reads. For a user without that
-    /// permission they always differ.
+    /// Returns whether a file equals the current release. Secrets that the file marks for
+    /// encryption are compared with the decrypted secrets of the release. For a user who may not
+    /// read secrets, such a file always counts as different.
     private static boolean isReleased(Althing althing, ConfigName name, ConfigFile file, Description current) {
         ConfigFile stored = current.releases().getFirst().file();
         if (stored.format() != file.format()) {
@@ -149,7 +155,7 @@ final class FolderComparison implements HasArguments {
         if (stored.text().equals(file.text())) {
             return true;
         }
-        // A read could return the secrets of a canary.
+        // With a canary, the secrets cannot be compared, because a read might return those of the canary.
         if (!current.canaries().isEmpty()
                 || !List.of(MARKED.split(file.text(), -1)).equals(List.of(ENCRYPTED.split(stored.text(), -1)))) {
             return false;
@@ -159,7 +165,8 @@ final class FolderComparison implements HasArguments {
         return read.text().equals(clear.text()) || hasItems(read, clear);
     }
 
-    /// With inherited items, properties are read as another text.
+    /// Returns whether `read` contains all properties of `own`. Comparing the texts is not enough,
+    /// because a read also includes inherited items.
     private static boolean hasItems(ConfigFile read, ConfigFile own) {
         try {
             return own.format() == ConfigFile.Format.PROPERTIES

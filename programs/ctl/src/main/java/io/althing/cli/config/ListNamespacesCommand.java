@@ -13,9 +13,10 @@ import io.althing.client.config.ConfigAdmin.Summary;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Lists namespaces.
+/// The command `config list`, which lists the namespaces.
 final class ListNamespacesCommand extends ClusterCommand {
-    /// Which namespaces a command is about.
+    /// The options `--org`, `--app` and `--env`, which select the namespaces that a command works
+    /// on.
     static final class Filter implements HasArguments {
         private String organisation = "";
         private String application = "";

@@ -10,7 +10,7 @@ import io.althing.client.config.ConfigFile;
 import io.althing.client.config.ConfigName;
 import java.util.List;
 
-/// A command for one namespace.
+/// The base class of the `config` commands that work on one namespace.
 abstract class NamespaceCommand extends ClusterCommand {
     private final NamespaceOptions namespaceOptions = new NamespaceOptions();
 
@@ -43,7 +43,8 @@ abstract class NamespaceCommand extends ClusterCommand {
         commonOptions.print(what + " as release " + revision, "namespace", name().path(), "release", revision);
     }
 
-    /// Returns the format that the name of the namespace ends like. Others usually have items.
+    /// Returns the file format that the extension in the namespace's name indicates. Without a
+    /// known extension, returns the properties format, which such namespaces usually have.
     final ConfigFile.Format formatOfNamespace() {
         ConfigFile.Format format = ConfigFile.Format.ofFile(name().name());
         return format == ConfigFile.Format.TEXT && !name().name().endsWith(".txt")

@@ -5,7 +5,8 @@ import io.althing.cli.command.CommandFailure;
 import io.althing.cli.command.HasArguments;
 import io.althing.client.config.ConfigName;
 
-/// Names one namespace.
+/// The options that identify one namespace: `--org`, `--app`, `--env`, `--cluster` and
+/// `--namespace`.
 final class NamespaceOptions implements HasArguments {
     private String organisation = "default";
     private String application = "";

@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Releases a file for all clients, or as a canary.
+/// The command `config publish`. It releases a file either to all clients or, as a canary, to some
+/// of them.
 final class PublishConfigCommand extends NamespaceCommand {
     private static final String CANARY = "canary";
 

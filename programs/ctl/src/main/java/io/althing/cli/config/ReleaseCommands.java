@@ -16,7 +16,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Commands that read, repeat and end releases of a namespace.
+/// The `config` commands for the releases of a namespace: `get`, `history`, `rollback`, `remove`
+/// and `end-canary`.
 final class ReleaseCommands {
     private static final int PAGE = 100;
     private static final Set<String> FOR_ALL = Set.of("PUBLISHED", "ROLLBACK", "PROMOTION");
@@ -92,7 +93,7 @@ final class ReleaseCommands {
             long before = 0;
             int left = limit;
             while (left > 0) {
-                // Can have fewer if the files are long.
+                // A page can have fewer releases than requested if the files are large.
                 List<Release> page = althing.configAdmin()
                         .history(name(), before, Math.min(left, PAGE))
                         .await();
@@ -137,7 +138,8 @@ final class ReleaseCommands {
 
         private long previous(Althing althing) {
             Release current = current(althing);
-            // Without skipping it, a second rollback would return to the release that the first one left.
+            // After a rollback, search from the release that it restored. Otherwise a second rollback would only
+            // undo the first.
             long from = current.kind().equals("ROLLBACK") ? current.source() : current.revision();
             return althing.configAdmin().history(name(), from, PAGE).await().stream()
                     .filter(each -> FOR_ALL.contains(each.kind()))

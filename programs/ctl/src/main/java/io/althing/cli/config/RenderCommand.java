@@ -18,16 +18,17 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the configuration of a program that does not know the cluster.
+/// The command `config render`. It writes a namespace as environment variables or as a file, for a
+/// program that cannot read its configuration from the cluster.
 final class RenderCommand extends NamespaceCommand {
-    /// How items are written.
+    /// The output formats.
     enum Target {
-        /// For `docker run --env-file` and systemd's `EnvironmentFile`.
+        /// Lines of `NAME=value`, for `docker run --env-file` and systemd's `EnvironmentFile`.
         ENV,
-        /// For `eval` in a shell.
+        /// `export` statements, for `eval` in a shell.
         SHELL,
         JSON,
-        /// As it was released.
+        /// The file itself, without conversion.
         FILE
     }
 
@@ -70,7 +71,8 @@ final class RenderCommand extends NamespaceCommand {
             return;
         }
         Path folder = file.toAbsolutePath().getParent();
-        // Only the owner can read a temporary file. A program never sees a part of the new one.
+        // Use a temporary file, which only its owner can read, and rename it, so that no program sees a partial
+        // file.
         Path temporary = Files.createTempFile(folder, "althing", ".tmp");
         Files.writeString(temporary, rendered);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

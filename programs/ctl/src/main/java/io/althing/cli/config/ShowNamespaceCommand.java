@@ -14,7 +14,8 @@ import io.althing.client.config.ConfigDrafts.Draft;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Shows which client has which release.
+/// The command `config show`. It shows a namespace's current release, canaries and draft, and which
+/// release each client has.
 final class ShowNamespaceCommand extends NamespaceCommand {
     ShowNamespaceCommand(Terminal terminal) {
         super(terminal);

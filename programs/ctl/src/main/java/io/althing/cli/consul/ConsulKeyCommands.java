@@ -144,7 +144,8 @@ public final class ConsulKeyCommands {
     }
 
     private static final class Put extends ClusterCommand {
-        /// More than members accept, so that their error names the limit.
+        /// The maximum number of bytes read from standard input. It is higher than the members'
+        /// limit, so that usually the member reports a value that is too large.
         private static final int INPUT_BYTES_MAX = 1 << 20;
 
         private String key = "";
@@ -247,7 +248,8 @@ public final class ConsulKeyCommands {
                     keys.deletePrefix(key).await());
         }
 
-        /// A deletion succeeds for a missing key, which would hide a mistyped name.
+        /// Fails if the key does not exist. The deletion itself would succeed for a missing key,
+        /// and so hide a mistyped name.
         private void requireKey(ConsulKeys keys) {
             try {
                 keys.get(key).await();

@@ -1,4 +1,4 @@
-/// The command `consul`: the keys that Consul's clients see.
+/// The `consul` commands, which read and write the key-value store that Consul clients see.
 @NullMarked
 package io.althing.cli.consul;
 

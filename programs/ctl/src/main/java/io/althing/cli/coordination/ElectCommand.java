@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 
-/// Leads an election, or shows its leaders.
+/// The command `elect`. It campaigns in an election and leads it, or with `--listen` shows its
+/// leaders.
 public final class ElectCommand implements Callable<Integer>, HasArguments {
     private final CommonOptions commonOptions;
     private List<String> words = List.of();
@@ -81,7 +82,8 @@ public final class ElectCommand implements Callable<Integer>, HasArguments {
         CountDownLatch isEnough = new CountDownLatch((int) Math.min(count, Integer.MAX_VALUE));
         try (Althing althing = commonOptions.connect()) {
             Election election = althing.locks().election(words.getFirst());
-            // Reports a refusal here; the observation would only log it.
+            // Read the leader once, so that a rejected request fails the command. The observation would only log
+            // it.
             election.leader().await();
             try (Observation _ = election.observe(leader -> {
                 if (isEnough.getCount() > 0) {

@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a command, or waits, while a lock or leadership is held.
+/// Runs a child process, or simply waits, while a lock or leadership is held.
 ///
-/// When this process is asked to stop, it first ends the command and then releases what it holds,
-/// so that other clients do not have to wait until the session expires.
+/// When this process receives a signal to stop, it first terminates the child and then releases the
+/// lock or leadership, so that other clients do not have to wait for the session to expire.
 final class GuardedProcess implements AutoCloseable {
     private static final long END_SECONDS = 10;
 
@@ -24,7 +24,9 @@ final class GuardedProcess implements AutoCloseable {
     private final Thread hook;
     private volatile @Nullable Process process;
 
-    /// @param what name of the held resource, such as `the lock deploy`
+    /// Registers the shutdown hook that releases the resource.
+    ///
+    /// @param what a description of the held resource for messages, such as `the lock deploy`
     GuardedProcess(CommonOptions commonOptions, Althing althing, String what) {
         this.commonOptions = commonOptions;
         this.what = what;
@@ -38,9 +40,10 @@ final class GuardedProcess implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /// Runs a command with the fencing token in `ALTHING_TOKEN`, and returns its exit code.
+    /// Runs a command with the fencing token in `ALTHING_TOKEN`, and returns its exit code. If the
+    /// grant is lost meanwhile, terminates the command and fails.
     ///
-    /// @param variables more environment variables
+    /// @param variables additional environment variables for the command
     int run(Grant grant, List<String> command, Map<String, String> variables) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().putAll(variables);

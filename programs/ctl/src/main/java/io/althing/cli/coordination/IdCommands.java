@@ -20,7 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/// Unique ids.
+/// The `id` commands, which generate and decode unique ids.
 public final class IdCommands {
     private static final int COUNT_MAX = 1_000_000;
 
@@ -36,7 +36,7 @@ public final class IdCommands {
                 new Decode(terminal));
     }
 
-    /// The number of ids to make.
+    /// The option `--count`, which says how many ids to generate.
     static final class Count implements HasArguments {
         private int count = 1;
 

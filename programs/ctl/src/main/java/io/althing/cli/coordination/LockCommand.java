@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
-/// Holds a lock while another command runs.
+/// The command `lock`. It holds a lock while another command runs, or until it is interrupted.
 ///
-/// The lock is released after the command has ended. When this process is asked to stop, it ends
-/// the command first. If the lock is lost, the command is ended, too; its writes until then are
-/// harmless only if their target checks the fencing token.
+/// The lock is released after the other command has exited. If this process receives a signal to
+/// stop, or loses the lock, it terminates the other command. Writes that the command makes after
+/// the lock is lost are harmless only if their target checks the fencing token.
 public final class LockCommand implements Callable<Integer>, HasArguments {
     private static final int FOREVER = -1;
 
@@ -48,7 +48,7 @@ public final class LockCommand implements Callable<Integer>, HasArguments {
         ttl.declare(arguments);
     }
 
-    /// Returns the command with its subcommands for locks of other clients.
+    /// Returns the command `lock` with its subcommands `list`, `show` and `release`.
     public static CommandLine of(Terminal terminal) {
         return Arguments.commandLine(new LockCommand(terminal))
                 .addSubcommand(Arguments.commandLine(new LockListCommand(terminal)))
@@ -78,7 +78,7 @@ public final class LockCommand implements Callable<Integer>, HasArguments {
 
     private Grant acquire(Althing althing, String name) {
         DistributedLock lock = althing.locks().lock(name);
-        // A request that may wait long takes longer to send.
+        // Try without waiting first, because a request that may wait for long takes more time to set up.
         Optional<Grant> taken = lock.tryAcquire().await();
         if (taken.isEmpty() && waitSeconds == FOREVER) {
             return lock.acquire().await();

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Shows all resources that are held or waited for.
+/// The command `lock list`. It shows all locks, semaphores, elections and barriers that have
+/// holders or waiters.
 final class LockListCommand extends ClusterCommand {
     private String prefix = "";
     private List<ResourceKind> kinds = List.of();
@@ -73,7 +74,8 @@ final class LockListCommand extends ClusterCommand {
         }
     }
 
-    /// Returns the locks of Redis' clients that the list shows in place of a resource without holders and waiters.
+    /// Returns the Redis locks that have the same name as a native lock. The list is empty unless
+    /// the resource is a lock with no holders and no waiters.
     static List<RedisLock> redisLocksFor(Althing althing, HeldResource resource) {
         if (resource.kind() != ResourceKind.LOCK || resource.holdersTotal() + resource.waitingTotal() > 0) {
             return List.of();

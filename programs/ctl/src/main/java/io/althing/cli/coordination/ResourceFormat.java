@@ -10,7 +10,8 @@ import io.althing.client.admin.RedisLock;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Formats holders and waiters.
+/// Formats locks and similar resources, with their holders and waiters, for the output of the
+/// commands.
 final class ResourceFormat {
     private ResourceFormat() {}
 

@@ -7,11 +7,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 
-/// The kind of the named resource.
+/// The option `--kind`, which says whether a name refers to a lock, a semaphore, an election or a
+/// barrier.
 final class ResourceKindOption implements HasArguments {
     static final String LABEL = "lock|semaphore|election|barrier";
 
-    /// Values for the shell's completion.
+    /// The values of the option, for shell completion.
     static final class Words implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {

@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/// Sessions, in which locks are held.
+/// The commands `session list` and `session end`. A session is the lease under which a client holds
+/// its locks.
 public final class SessionCommands {
     private SessionCommands() {}
 
@@ -43,7 +44,7 @@ public final class SessionCommands {
     }
 
     private static final class ListSessions extends ClusterCommand {
-        /// Number of concurrent requests for the remaining time.
+        /// How many sessions have their remaining time requested concurrently.
         private static final int AT_ONCE = 100;
 
         private static final int CLAIMS_SHOWN = 3;
@@ -95,7 +96,8 @@ public final class SessionCommands {
             }
         }
 
-        /// The session may have ended meanwhile, or its keys may be hidden from this user.
+        /// Waits for the state of a session's lease. Returns empty if the request fails: the
+        /// session may have ended meanwhile, or this user may not be allowed to see its keys.
         private static Optional<LeaseState> known(Answer<Optional<LeaseState>> left) {
             try {
                 return left.await();
@@ -171,7 +173,8 @@ public final class SessionCommands {
         protected void execute(Althing althing) {
             long wanted = LeaseId.read(id);
             OpenSession session;
-            // The request would also end a lease that is no session, and delete its keys.
+            // Check that the id belongs to a session. The request would also revoke an ordinary lease and delete
+            // its keys.
             try (Stream<OpenSession> all = althing.coordinationAdmin().sessions()) {
                 session = all.filter(each -> each.id() == wanted)
                         .findFirst()

@@ -6,7 +6,7 @@ import io.althing.cli.command.HasArguments;
 import io.althing.client.coordination.SessionOptions;
 import java.time.Duration;
 
-/// How long the session survives without contact to the cluster.
+/// The option `--ttl`, which says how long the session survives without contact with the cluster.
 final class SessionTtlOption implements HasArguments {
     private int seconds = 15;
 

@@ -16,16 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The slow requests and hot keys of one member.
+/// The recent activity of one member, such as its slow requests and its most requested keys.
 ///
-/// @param member its name
-/// @param activity empty if the member did not respond
-/// @param failure why it did not respond
+/// @param member the member's name
+/// @param activity the member's response; empty if it did not respond
+/// @param failure the reason why the member did not respond; empty if it did
 record ActivityReport(String member, Optional<MemberActivity> activity, String failure) {
-    /// A key with a smaller share of a member's requests is not hot: it may have been read once.
+    /// A key counts as hot only if it gets at least one in this many of a member's requests. A
+    /// rarer key may have been read just once.
     private static final int ONE_IN = 100;
 
-    /// Asks all members of the cluster.
+    /// Requests the activity of every member of the cluster.
     static List<ActivityReport> all(CommonOptions commonOptions) {
         return MemberReport.members(commonOptions).stream()
                 .map(member -> of(commonOptions, member))
@@ -49,10 +50,10 @@ record ActivityReport(String member, Optional<MemberActivity> activity, String f
         }
     }
 
-    /// A key with the requests of all members together.
+    /// The request rate of one key, summed over all members.
     ///
-    /// @param perSecond average of the last one to two minutes
-    /// @param writesPerSecond share of these that are writes
+    /// @param perSecond the requests per second, averaged over the last one to two minutes
+    /// @param writesPerSecond how many of those requests per second are writes
     record HotKeyRate(Bytes key, double perSecond, double writesPerSecond) {
         private HotKeyRate plus(HotKeyRate other) {
             return new HotKeyRate(key, perSecond + other.perSecond, writesPerSecond + other.writesPerSecond);

@@ -11,16 +11,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What clients without a login get while authentication is on, as the metrics of members report it.
+/// The access that clients without a login have while authentication is enabled, according to the
+/// members' metrics.
 ///
-/// @param byProtocol `none`, `roles` or `root` for each protocol that one of the members serves
+/// @param byProtocol the access for each protocol that any member serves: `none`, `roles` or `root`
 public record AnonymousAccess(SortedMap<String, String> byProtocol) {
-    /// Followed by the name of a protocol: the user on whose behalf such clients act.
+    /// The prefix of the user that clients without a login act as. The name of the protocol
+    /// follows, as in `anonymous@redis`.
     public static final String USER_PREFIX = "anonymous@";
 
     private static final Pattern LABELS = Pattern.compile("protocol=\"(.*)\",access=\"(.*)\"");
 
-    /// Asks the members at the endpoints, which needs no login. Members that do not respond are left out.
+    /// Reads the access from the metrics of the members at the endpoints, which needs no login.
+    /// Members that do not respond are skipped.
     public static AnonymousAccess fetch(CommonOptions commonOptions) {
         List<MetricsSample> samples = new ArrayList<>();
         try (var client = new MemberHttpClient(commonOptions)) {
@@ -68,7 +71,8 @@ public record AnonymousAccess(SortedMap<String, String> byProtocol) {
                 .map(all -> "clients without a login " + text + ": " + String.join(", ", all));
     }
 
-    /// For a cluster whose authentication is on.
+    /// Returns the finding for `doctor`, which is a warning if anonymous clients have all
+    /// permissions. Call this method only if authentication is enabled.
     Finding finding() {
         return with("root").isEmpty()
                 ? Finding.ok("anonymous", "cluster", String.join("; ", describe()))

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine;
 
-/// Load tests, with etcdctl's loads and limits.
+/// The command `check perf`, a load test with the same loads and pass criteria as etcdctl's.
 public final class CheckCommands {
     private CheckCommands() {}
 
@@ -25,7 +25,7 @@ public final class CheckCommands {
         return CommandGroup.of(new Perf(terminal));
     }
 
-    /// How many writes per second, by how many clients.
+    /// The predefined loads, each with its writes per second and its number of concurrent clients.
     enum Load {
         S(150, 50),
         M(1_000, 200),

@@ -13,26 +13,29 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Judges the reports of all members. It depends on its input only. Members run it too, for
-/// the console.
+/// Runs the checks of `doctor` on the reports of all members. It performs no I/O, and the result
+/// depends only on the input. Members use it too, for the console.
 ///
-/// @param isAuthOn empty if unknown
-/// @param voters number of voting members
+/// @param isAuthOn whether authentication is enabled; empty if that is unknown
+/// @param voters the number of voting members
 public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isAuthOn, int voters, Instant now) {
     private static final String CLUSTER = "cluster";
     private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
     private static final String PLAINTEXT_LISTENER = "althing_plaintext_listener";
     private static final int SYNCS_MIN = 20;
 
-    /// The limit that etcd's manual recommends for disks.
+    /// A 99th percentile of the sync time above this value is a warning. etcd's manual recommends
+    /// the same limit.
     private static final double SYNC_WARNING_SECONDS = 0.010;
 
-    /// Slower syncs delay heartbeats at the default settings.
+    /// A 99th percentile of the sync time above this value is an error, because such syncs delay
+    /// heartbeats at the default settings.
     private static final double SYNC_FAILED_SECONDS = 0.100;
 
     private static final double CLOCK_WARNING_MILLIS = 500;
 
-    /// Generators of Snowflake ids wait for a clock that is up to 5 s behind.
+    /// A clock difference of this size is an error, because generators of Snowflake ids wait for a
+    /// clock only if it is at most 5 s behind.
     private static final double CLOCK_FAILED_MILLIS = 5000;
 
     private static final Duration CERTIFICATE_WARNING = Duration.ofDays(30);
@@ -169,7 +172,7 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 .mapToDouble(each -> each.clockOffsetMillis() - each.clockErrorMillis() / 2)
                 .max()
                 .orElse(0);
-        // The smallest difference that is possible despite the delays of the network.
+        // Use the smallest difference that the measurements allow, given the uncertainty from network delays.
         double apart = Math.max(high - low, 0);
         String text =
                 apart == 0 ? "no measurable difference" : "at least " + MetricsSample.time(apart / 1000) + " apart";

@@ -5,13 +5,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reports what a member has found when it compared the cluster's time with the members' clocks.
+/// Reports a member whose clock differs from the majority's, and a cluster time that differs from
+/// the majority's clocks. The members measure both and publish them as metrics.
 final class ClusterTimeCheck {
     private static final String CHECK = "cluster-time";
 
     private ClusterTimeCheck() {}
 
-    /// Returns no finding if the clocks agree.
+    /// Returns the findings for one member. The list is empty if the clocks agree.
     static List<Finding> of(MemberReport member) {
         List<Finding> all = new ArrayList<>();
         double error = seconds(member, "althing_clock_error_seconds");

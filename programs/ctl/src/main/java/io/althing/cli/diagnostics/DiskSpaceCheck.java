@@ -9,7 +9,8 @@ import java.util.List;
 final class DiskSpaceCheck {
     private static final String CHECK = "disk-space";
 
-    /// The journal keeps up to 1.5 GiB for members that are behind and for backups.
+    /// The free space that the journal's disk should have. The journal keeps up to 1.5 GiB for
+    /// lagging members and for backups.
     private static final long JOURNAL_BYTES = 2_000_000_000;
 
     private DiskSpaceCheck() {}
@@ -27,7 +28,7 @@ final class DiskSpaceCheck {
     }
 
     private static Finding data(String member, MemberStatus status, long free) {
-        // The space for data up to the quota, and the same again for copies.
+        // The space that the data needs to grow to the quota.
         long wanted = Math.max(status.quotaBytes() - status.dbBytes(), 0);
         long old = status.dbBytes() - status.dbBytesInUse();
         String text = ByteSize.of(free) + " are free";

@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/// Checks every member, and shows problems and what to do about them.
+/// The command `doctor`. It checks every member, and shows the problems and what to do about them.
 public final class DoctorCommand implements Callable<Integer>, HasArguments {
     private static final int WARNINGS = 3;
 

@@ -5,20 +5,23 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// Reports the cluster's feature level, or the members that hold it back. One member's metrics have
-/// the levels of all, also of those that are down or run a build without these metrics.
+/// Reports the cluster's feature level, or the members that prevent it from rising. The feature
+/// level determines which features of a release the cluster may use.
+///
+/// The metrics of any one member contain the levels of all members, including those that are down
+/// or run a build without these metrics.
 final class FeatureLevelCheck {
     private static final String CHECK = "feature-level";
     private static final String MEMBERS = "althing_member_feature_level";
 
     private FeatureLevelCheck() {}
 
-    /// Returns no finding if no member reports levels.
+    /// Returns the findings. The list is empty if no member reports feature levels.
     static List<Finding> of(List<MemberReport> members) {
         return members.stream()
                 .map(MemberReport::metrics)
                 .filter(metrics -> metrics.has(MEMBERS))
-                // A member that is behind may not know of an upgrade yet.
+                // Use the metrics with the highest levels, because a lagging member may not know of an upgrade yet.
                 .max(Comparator.comparingDouble(metrics -> metrics.sum(MEMBERS)))
                 .map(FeatureLevelCheck::of)
                 .orElse(List.of());
@@ -39,7 +42,8 @@ final class FeatureLevelCheck {
         return behind.isEmpty() ? List.of(Finding.ok(CHECK, "cluster", "it uses feature level " + inUse)) : behind;
     }
 
-    /// A member that has never started has only an id.
+    /// Extracts the member's name from the labels of a sample. Returns the id for a member that has
+    /// never started and therefore has no name.
     private static String name(String labels) {
         String name = labels.replaceFirst(".*name=\"(.*)\"", "$1");
         return name.isEmpty() ? labels.replaceFirst("server_id=\"(\\w+)\".*", "$1") : name;

@@ -1,11 +1,11 @@
 package io.althing.cli.diagnostics;
 
-/// The result of one check.
+/// The result of one check of `doctor`.
 ///
-/// @param subject a member's name, or the cluster
-/// @param advice what to do; empty if there is no problem
+/// @param subject what was checked, such as a member's name or `cluster`
+/// @param advice what to do about the problem; empty if there is no problem
 public record Finding(Grade grade, String check, String subject, String text, String advice) {
-    /// Severities, the worst last.
+    /// The severity of a finding, from best to worst.
     public enum Grade {
         OK,
         /// The check could not be made.

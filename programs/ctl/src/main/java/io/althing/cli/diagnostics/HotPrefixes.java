@@ -17,13 +17,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Counts writes by the first part of their keys, up to a slash. Members do not count them, so this
-/// watches all keys.
+/// Counts writes by key prefix, which is the part of the key up to the first slash. Members do not
+/// keep these counts, so this class watches all keys.
 final class HotPrefixes implements AutoCloseable {
     static final HotPrefixes NONE = new HotPrefixes(null);
 
-    /// The largest number of prefixes between two reads. Writes to further ones are counted
-    /// together.
+    /// The maximum number of distinct prefixes between two calls of [#take]. Writes to further
+    /// prefixes are counted together as `(others)`.
     private static final int KINDS_MAX = 10_000;
 
     private final Map<String, AtomicLong> counts = new ConcurrentHashMap<>();
@@ -33,6 +33,8 @@ final class HotPrefixes implements AutoCloseable {
         this.althing = althing;
     }
 
+    /// Starts watching all keys.
+    ///
     /// @throws AlthingException if the user may not read all keys
     static HotPrefixes watch(CommonOptions commonOptions) {
         Althing althing = commonOptions.connect();

@@ -32,8 +32,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/// Prints a file with which `kubectl` and other clients of Kubernetes reach the cluster. It has a
-/// context for each member that responds.
+/// The command `kubeconfig`. It prints a kubeconfig file with which `kubectl` and other Kubernetes
+/// clients can connect to the cluster. The file has one context for each member that responds.
 public final class KubeconfigCommand implements Callable<Integer>, HasArguments {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
@@ -128,7 +128,8 @@ public final class KubeconfigCommand implements Callable<Integer>, HasArguments 
         return entry;
     }
 
-    /// Without a token, `kubectl` would ask for a user name.
+    /// Returns the user's credentials for the file. While authentication is disabled, they contain
+    /// a dummy token, because `kubectl` would otherwise prompt for a user name.
     private JsonObject credentials(JsonObject access) throws IOException {
         JsonObject user =
                 Json.object("token", access.has("token") ? access.get("token").getAsString() : "authentication-is-off");
@@ -147,8 +148,9 @@ public final class KubeconfigCommand implements Callable<Integer>, HasArguments 
         return user;
     }
 
-    /// The file trusts what this command trusts. Over a connection without TLS, that is the
-    /// certificate which the member names.
+    /// Returns the file's cluster entry for one member. The entry trusts the same authorities as
+    /// this command. If this command is connected without TLS and has no `--cacert`, the entry
+    /// trusts the certificate that the member has reported.
     private JsonObject cluster(String endpoint, JsonObject access) throws IOException, GeneralSecurityException {
         String host = UnixSocketRequest.isFor(endpoint)
                 ? "localhost"

@@ -43,7 +43,9 @@ final class MemberHttpClient implements AutoCloseable {
                 .build();
     }
 
-    /// @throws IOException if they cannot be read; the message says why
+    /// Reads a member's metrics.
+    ///
+    /// @throws IOException if the metrics cannot be read; the message says why
     MetricsSample metrics(String endpoint) throws IOException {
         return MetricsSample.read(send(endpoint, "/metrics", "", token(endpoint)));
     }
@@ -55,7 +57,8 @@ final class MemberHttpClient implements AutoCloseable {
         return post(endpoint, path, new JsonObject(), token(endpoint));
     }
 
-    /// Without authentication or without a user, no token is needed.
+    /// Returns a token for an endpoint, and logs in at the first call. Returns an empty string if
+    /// no user is given or the login fails, as it does while authentication is disabled.
     private String token(String endpoint) throws IOException {
         if (commonOptions.user().isEmpty()) {
             return "";
@@ -85,8 +88,9 @@ final class MemberHttpClient implements AutoCloseable {
         }
     }
 
-    /// @param body JSON to post, or an empty text to get the path
-    /// @return the body of the response
+    /// Sends an HTTP request and returns the body of the response.
+    ///
+    /// @param body the JSON for a POST request, or an empty string for a GET request
     private String send(String endpoint, String path, String body, String token) throws IOException {
         if (UnixSocketRequest.isFor(endpoint)) {
             FullHttpRequest request = new DefaultFullHttpRequest(

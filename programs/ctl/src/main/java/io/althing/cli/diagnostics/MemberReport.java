@@ -13,12 +13,14 @@ import java.util.Optional;
 
 /// The state of one member at one moment, as far as it could be read.
 ///
-/// @param name in the list of members
-/// @param endpoint the address that was used
-/// @param failure why it did not respond; empty if it did
-/// @param overview its view of the cluster, as for the console; empty if not available
-/// @param clockOffsetMillis by how much its clock is ahead of the local one, with an error of half
-///     of `clockErrorMillis`
+/// @param name the member's name, or its id if it has never started
+/// @param endpoint the address at which the member was contacted
+/// @param failure the reason why the member did not respond; empty if it did
+/// @param overview the member's view of the cluster, as the console gets it; empty if it is not
+///     available
+/// @param clockOffsetMillis how far the member's clock is ahead of the local clock
+/// @param clockErrorMillis the uncertainty of the offset: the true offset is within half of this
+///     value in either direction
 public record MemberReport(
         String name,
         String endpoint,
@@ -29,14 +31,15 @@ public record MemberReport(
         double clockOffsetMillis,
         double clockErrorMillis) {
 
-    /// Returns the members in the cluster's list.
+    /// Requests the list of the cluster's members.
     static List<ClusterMember> members(CommonOptions commonOptions) {
         try (Althing althing = commonOptions.connect()) {
             return althing.membership().list().await();
         }
     }
 
-    /// Returns a member's address: the one it advertises, otherwise one of the endpoints.
+    /// Returns the first client URL that a member advertises. If it advertises none, returns the
+    /// first of the endpoints.
     static String endpoint(CommonOptions commonOptions, ClusterMember member) {
         return member.clientUrls().stream()
                 .findFirst()

@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The metrics of a member at one moment (Prometheus' text format): a number for each name with its
-/// labels. Missing metrics are 0, because some appear with their first event.
+/// The metrics of a member at one moment, parsed from Prometheus' text format. Each key is a metric
+/// name with its labels. A missing metric counts as 0, because some metrics appear only with their
+/// first event.
 public record MetricsSample(Map<String, Double> all) {
     private static final Pattern LINE = Pattern.compile("(\\w+)(?:\\{(.*)})? (\\S+)");
 
@@ -47,8 +48,9 @@ public record MetricsSample(Map<String, Double> all) {
         return with(name, "").values().stream().mapToDouble(Double::doubleValue).sum();
     }
 
-    /// Returns the metrics with this name and this label, such as `queue="writes"`, by all their
-    /// labels.
+    /// Returns the samples of a metric that have the given label, such as `queue="writes"`. An
+    /// empty `label` matches all samples. Each key of the result is the full label text of a
+    /// sample.
     Map<String, Double> with(String name, String label) {
         Map<String, Double> found = new TreeMap<>();
         all.forEach((key, value) -> {
@@ -59,7 +61,8 @@ public record MetricsSample(Map<String, Double> all) {
         return found;
     }
 
-    /// Returns a label of the first metric with this name; empty if there is none.
+    /// Returns the value of a label in the first sample of a metric, or an empty string if there is
+    /// none.
     public String label(String name, String label) {
         return with(name, "").keySet().stream()
                 .map(labels -> valueOf(labels, label))
@@ -67,7 +70,8 @@ public record MetricsSample(Map<String, Double> all) {
                 .orElse("");
     }
 
-    /// Returns the value of one of the labels that [#with] returns; empty if it is not among them.
+    /// Extracts the value of one label from a label text that [#with] has returned. Returns an
+    /// empty string if the label is missing.
     static String valueOf(String labels, String label) {
         return LABEL.matcher(labels)
                 .results()
@@ -77,16 +81,18 @@ public record MetricsSample(Map<String, Double> all) {
                 .orElse("");
     }
 
-    /// Returns the differences since `before`, or nothing if the member restarted in between.
+    /// Returns how much each metric has grown since `before`. A metric that has decreased, for
+    /// example because the member restarted, gets 0.
     MetricsSample since(MetricsSample before) {
         Map<String, Double> differences = new TreeMap<>();
         all.forEach((key, value) -> differences.put(key, Math.max(value - before.all.getOrDefault(key, 0.0), 0)));
         return new MetricsSample(differences);
     }
 
-    /// Returns a quantile of a histogram, rounded up to the bound of a bucket.
+    /// Returns a quantile of a histogram, rounded up to the bound of a bucket. Returns empty if the
+    /// histogram has no values.
     ///
-    /// @param share such as 0.99
+    /// @param share the quantile as a fraction, such as 0.99
     OptionalDouble quantile(String histogram, String label, double share) {
         List<double[]> buckets = new ArrayList<>();
         with(histogram + "_bucket", label).forEach((labels, count) -> {
@@ -112,7 +118,7 @@ public record MetricsSample(Map<String, Double> all) {
                 .sum();
     }
 
-    /// Formats a duration in seconds for people.
+    /// Formats a number of seconds for display, such as `12.5 ms` or `3.0 s`.
     static String time(double seconds) {
         if (Double.isInfinite(seconds)) {
             return "above the measured range";

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Judges what a member reports of the other members.
+/// The checks of `doctor` for a member's view of its peers: whether it is connected to them, and
+/// how far they lag behind.
 record PeerCheck(List<MemberReport> members) {
     private static final long BEHIND_WARNING_ENTRIES = 5_000;
 
@@ -37,7 +38,8 @@ record PeerCheck(List<MemberReport> members) {
                                 + " was refused");
     }
 
-    /// Returns the name of the member with this id.
+    /// Returns the name of the member with this hexadecimal id, or the id itself if that member did
+    /// not respond.
     private String name(String id) {
         return members.stream()
                 .filter(memberReport -> memberReport
@@ -49,7 +51,8 @@ record PeerCheck(List<MemberReport> members) {
                 .orElse(id);
     }
 
-    /// Only a leader knows what the others lack.
+    /// Returns a warning for each member that lags far behind the leader's log. Only the leader's
+    /// report contains this information.
     List<Finding> behind(MemberReport leader) {
         List<Finding> all = new ArrayList<>();
         leader.metrics().with("althing_peer_lag_entries", "").forEach((labels, lag) -> {
@@ -65,7 +68,8 @@ record PeerCheck(List<MemberReport> members) {
         return all;
     }
 
-    /// A member that does not respond at all has a finding of its own.
+    /// Returns whether the member has responded. A member that has not is skipped here, because the
+    /// check `answers` already reports it.
     private boolean responds(String name) {
         return members.stream()
                 .anyMatch(each -> each.name().equals(name) && each.status().isPresent());

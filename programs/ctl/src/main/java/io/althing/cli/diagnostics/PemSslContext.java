@@ -24,8 +24,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/// A TLS configuration for HTTP from the same files that the SDK uses. Certificates are checked as
-/// strictly.
+/// Creates the TLS context for HTTP requests from the same PEM files that the SDK connection uses.
+/// Certificates are verified as strictly as by the SDK.
 public final class PemSslContext {
     private static final List<String> KEY_KINDS = List.of("EC", "RSA", "EdDSA");
     private static final char[] NO_PASSWORD = {};

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/// Writes keys at a fixed rate. The time of a write is measured from its start. When all clients
-/// are busy, the next write waits and the throughput falls behind.
+/// The load generator of `check perf`. It writes keys at a fixed rate, and measures each write from
+/// the moment it is sent. When all clients are busy, the next write waits, so the throughput falls
+/// below the target.
 final class PerfRun {
     private static final int KEY_BYTES = 256;
     private static final int VALUE_BYTES = 1024;
@@ -106,7 +107,8 @@ final class PerfRun {
         }
     }
 
-    /// As long as etcdctl's keys, and also spread over the whole prefix.
+    /// Returns the key of one write. As in etcdctl, keys are 256 bytes long and spread over the
+    /// whole prefix.
     private Bytes key(int number) {
         String spread = Long.toHexString(number * 0x9E3779B97F4A7C15L);
         String name = spread + "-" + number;

@@ -19,7 +19,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Shows what the console's first page shows: the protocols, or their clients, over all members.
+/// The command `protocols`. It shows the traffic of each protocol, or its clients, summed over all
+/// members, like the first page of the console.
 public final class ProtocolsCommand implements Callable<Integer>, HasArguments {
     private final CommonOptions commonOptions;
     private boolean showsClients;
@@ -49,7 +50,8 @@ public final class ProtocolsCommand implements Callable<Integer>, HasArguments {
         return silent.isEmpty() ? 0 : CommandFailure.FAILED;
     }
 
-    /// Any member collects the counts of all.
+    /// Requests a console path from the first member that responds. One member is enough, because
+    /// it collects the counts of all members.
     private JsonObject fetch(String path) {
         List<String> failures = new ArrayList<>();
         try (var client = new MemberHttpClient(commonOptions)) {

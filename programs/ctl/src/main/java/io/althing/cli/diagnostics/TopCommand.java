@@ -27,7 +27,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Shows the current state of the cluster, and updates it in place.
+/// The command `top`. It shows the current state of the cluster, and refreshes the screen
+/// periodically.
 public final class TopCommand implements Callable<Integer>, HasArguments {
     private static final int HOT_SHOWN = 10;
     private static final String FROM_THE_TOP = "\u001b[H\u001b[J";
@@ -46,7 +47,8 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
         this.commonOptions = new CommonOptions(terminal);
     }
 
-    /// The changes of one member between two updates.
+    /// One member's report, with the growth of its metrics (`since`) during the `seconds` since the
+    /// previous update.
     private record Row(MemberReport memberReport, MetricsSample since, double seconds) {
         double perSecond(String counter) {
             return since.sum(counter) / seconds;
@@ -130,7 +132,7 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
             commonOptions.print(json(rows, hot, prefixes));
             return;
         }
-        // Written in one piece, so that no partial update is visible.
+        // Build the page in memory and print it at once, so that no partial update is visible.
         ByteArrayOutputStream page = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(page, false, StandardCharsets.UTF_8);
         out.println(head(rows));
@@ -189,7 +191,8 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
                 reads);
     }
 
-    /// Every member applies all writes, so one member's count is that of the cluster.
+    /// Returns a member's writes per second. Every member applies all writes, so this is also the
+    /// rate of the whole cluster.
     private static double writes(Row row) {
         return row.perSecond("etcd_mvcc_put_total")
                 + row.perSecond("etcd_mvcc_delete_total")
@@ -286,8 +289,8 @@ public final class TopCommand implements Callable<Integer>, HasArguments {
         return out;
     }
 
-    /// The terminal's alternate screen. The previous content reappears at the end, also after
-    /// Ctrl-C.
+    /// Switches the terminal to its alternate screen. The previous content reappears when the
+    /// command ends, even after Ctrl-C.
     private final class Screen implements AutoCloseable {
         private final boolean isUsed;
         private final Thread hook = Thread.ofPlatform().name("screen").unstarted(this::leave);

@@ -28,7 +28,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
-/// One HTTP request to a Unix socket, which the JDK's client does not support.
+/// Sends one HTTP request to a Unix socket. It uses Netty, because the JDK's HTTP client does not
+/// support Unix sockets.
 final class UnixSocketRequest extends SimpleChannelInboundHandler<FullHttpResponse> {
     private static final int RESPONSE_BYTES_MAX = 64 << 20;
 
@@ -43,8 +44,9 @@ final class UnixSocketRequest extends SimpleChannelInboundHandler<FullHttpRespon
         return endpoint.startsWith("unix");
     }
 
-    /// @param endpoint `unix://` or `unixs://`, and the file
-    /// @return the body of the response
+    /// Sends the request and returns the body of the response.
+    ///
+    /// @param endpoint `unix://` or `unixs://`, followed by the path of the socket
     /// @throws IOException if there is no successful response in time; the message says why
     @SuppressWarnings("FutureReturnValueIgnored") // Nothing can be done if closing fails.
     static String send(String endpoint, FullHttpRequest request, SSLContext sslContext, Duration timeout)
@@ -87,7 +89,8 @@ final class UnixSocketRequest extends SimpleChannelInboundHandler<FullHttpRespon
         }
     }
 
-    /// The certificate must be valid for `localhost`, as for gRPC.
+    /// Creates a TLS engine that requires the member's certificate to be valid for `localhost`, as
+    /// gRPC does for Unix sockets.
     private static SSLEngine engine(SSLContext sslContext) {
         SSLEngine engine = sslContext.createSSLEngine("localhost", 0);
         engine.setUseClientMode(true);

@@ -23,7 +23,8 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
-/// Shows what each user uses at all members together, and which limits slow it.
+/// The command `limit usage`. It shows each user's resource usage, summed over all members, and the
+/// limits that have delayed or rejected the user's requests.
 public final class UsageCommand implements Callable<Integer>, HasArguments {
     private static final Use UNUSED = new Use(0, 0, 0, 0);
 
@@ -69,7 +70,8 @@ public final class UsageCommand implements Callable<Integer>, HasArguments {
         return new Use(a.used() + b.used(), a.max(), a.delayed() + b.delayed(), a.refused() + b.refused());
     }
 
-    /// Each member knows all stored bytes.
+    /// Combines two members' reports of stored bytes by taking the maximum. A sum would be wrong,
+    /// because each member reports the total for the cluster.
     private static Use greatest(Use a, Use b) {
         return new Use(Math.max(a.used(), b.used()), a.max(), 0, Math.max(a.refused(), b.refused()));
     }
@@ -126,7 +128,7 @@ public final class UsageCommand implements Callable<Integer>, HasArguments {
         return out;
     }
 
-    /// Returns a value as people read it.
+    /// Formats the value of a limit for display, with a unit if it is a size.
     public static String format(LimitKind kind, long value) {
         if (value == Limits.UNLIMITED) {
             return "unlimited";
@@ -134,7 +136,7 @@ public final class UsageCommand implements Callable<Integer>, HasArguments {
         return isSize(kind) ? ByteSize.of(value) : Long.toString(value);
     }
 
-    /// Whether a limit counts bytes.
+    /// Returns whether a limit is measured in bytes.
     public static boolean isSize(LimitKind kind) {
         return kind == LimitKind.BYTES_PER_SECOND || kind == LimitKind.STORED_BYTES;
     }

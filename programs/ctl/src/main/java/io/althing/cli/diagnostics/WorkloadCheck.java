@@ -10,10 +10,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
-/// Reports problems of the applications that use the cluster. Metrics that name a service, a topic,
-/// a group or a user need a permission; without it, there are no findings about these.
+/// The checks of `doctor` for the applications that use the cluster, such as failing service
+/// instances and lagging consumers. Metrics that name a service, a topic, a group or a user require
+/// a permission. Without that permission, there are no findings about them.
 final class WorkloadCheck {
-    /// Of each check, the worst ones are shown.
+    /// The maximum number of findings per check. The worst ones are kept.
     private static final int FINDINGS_MAX = 10;
 
     private static final Duration WAIT_WARNING = Duration.ofMinutes(5);
@@ -27,7 +28,7 @@ final class WorkloadCheck {
         this.members = members;
     }
 
-    /// Returns only problems.
+    /// Returns a finding for each problem. Checks that pass produce no finding.
     static List<Finding> of(List<MemberReport> members, Instant now) {
         var check = new WorkloadCheck(members);
         check.services();
@@ -114,7 +115,8 @@ final class WorkloadCheck {
                         "`ctl limit usage` names the limit; slow the client down, or use `ctl limit set`"));
     }
 
-    /// Judges the greatest value that a member reports for each value of a label.
+    /// Groups the samples of a metric by a label, and adds a finding for each group whose highest
+    /// value on any member exceeds the threshold.
     private void report(String metric, String label, double threshold, BiFunction<String, Double, Finding> finding) {
         Map<String, Double> values = new TreeMap<>();
         members.forEach(member -> member.metrics()

@@ -25,8 +25,9 @@ import java.util.ServiceLoader;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// `migrate from etcd`. A running cluster is read as a snapshot, too: that has one revision, and the
-/// hashes of passwords, which no other call returns.
+/// The command `migrate from etcd`. Even a running etcd is read through a snapshot, because a
+/// snapshot is consistent at one revision and contains the password hashes, which no other call
+/// returns.
 public final class EtcdMigration extends MigrateCommand {
     private String prefix = "";
     private String user = "";
@@ -146,7 +147,7 @@ public final class EtcdMigration extends MigrateCommand {
                 .tls(certificate == null || key == null ? trust : trust.withCertificate(certificate, key))
                 .timeout(commonOptions.timeout())
                 .shortLived();
-        // Only its owner can read a temporary file.
+        // The snapshot contains secrets. A temporary file is readable only by its owner.
         Path file = Files.createTempFile("etcd", ".db");
         try {
             save(address, user.isEmpty() ? options : options.login(user, sourcePassword()), file);

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// The kinds of etcd's data that move.
+/// The kinds of data that `migrate from etcd` copies: keys, roles and users.
 final class EtcdParts {
     private EtcdParts() {}
 
@@ -99,7 +99,8 @@ final class EtcdParts {
         }
     }
 
-    /// The cluster does not show hashes, so users are compared by their roles.
+    /// The users of etcd. They are compared only by their roles, because the cluster does not
+    /// reveal password hashes.
     record Users(List<EtcdUser> items, Access access) implements Part<EtcdUser> {
         @Override
         public String kind() {

@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/// Reads snapshots of etcd. The server's program provides it as a service, because only that has
-/// the format.
+/// Reads snapshot files of etcd. The server program provides the implementation through the service
+/// loader, because only the server knows the file format.
 public interface EtcdSnapshots {
-    /// @param passwordHash empty for a user without a password
+    /// A user in a snapshot.
+    ///
+    /// @param passwordHash the hash of the password; empty for a user without a password
     record EtcdUser(String name, String passwordHash, Set<String> roles) {}
 
     record EtcdRole(String name, Set<Permission> permissions) {}
@@ -18,6 +20,8 @@ public interface EtcdSnapshots {
     /// The newest state in a snapshot.
     record Content(List<KeyValue> keys, List<EtcdUser> users, List<EtcdRole> roles, boolean isAuthEnabled) {}
 
-    /// @throws IOException if the file is damaged or no snapshot of etcd
+    /// Reads the newest state from a snapshot file.
+    ///
+    /// @throws IOException if the file is damaged or is not a snapshot of etcd
     Content read(Path file) throws IOException;
 }

@@ -23,8 +23,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-/// Imports keys from a file. The whole file is checked before the first key is written, so an
-/// invalid file changes nothing. A pipe cannot be read twice, so its keys are written at once.
+/// The command `import`, which imports keys from a file. The whole file is validated before the
+/// first key is written, so an invalid file changes nothing. A pipe cannot be read twice, so its
+/// keys are written as they are read.
 public final class ImportCommand implements Callable<Integer>, HasArguments {
     private static final String PIPE = "-";
 
@@ -79,7 +80,7 @@ public final class ImportCommand implements Callable<Integer>, HasArguments {
         return file.equals(PIPE) || Files.exists(Path.of(file)) && !Files.isRegularFile(Path.of(file));
     }
 
-    /// Reads the file to its end, and returns its number of keys.
+    /// Validates the whole file, and returns the number of keys in it.
     private long check() {
         long keys = 0;
         try (ImportReader entries = new ImportReader(open());

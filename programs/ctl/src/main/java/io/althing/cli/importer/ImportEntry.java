@@ -2,10 +2,10 @@ package io.althing.cli.importer;
 
 import io.althing.client.kv.Bytes;
 
-/// A key and its value in a file.
+/// A key and its value, as read from an import file.
 ///
-/// @param line on which it ends, from 1 on
-/// @param hadLease whether it was attached to a lease in the source
+/// @param line the number of the line on which the entry ends, starting at 1
+/// @param hadLease whether the key was attached to a lease in the source
 record ImportEntry(long line, Bytes key, Bytes value, boolean hadLease) {
     int size() {
         return key.size() + value.size();

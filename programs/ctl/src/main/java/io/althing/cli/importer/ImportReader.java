@@ -56,7 +56,8 @@ final class ImportReader implements AutoCloseable {
         }
     }
 
-    /// Returns whether the last range response said that its limit left keys out.
+    /// Returns whether the last range response was truncated by a limit, as its field `more`
+    /// indicates.
     boolean lacksKeys() {
         return hasMore;
     }
@@ -65,7 +66,8 @@ final class ImportReader implements AutoCloseable {
         return bad("the input is incomplete: it ends in the middle of an object");
     }
 
-    /// The parser counts the lines within an object, but messages name the line of the whole input.
+    /// Returns the parser's error message without its line number. The parser counts lines within
+    /// one object, whereas our messages count lines in the whole input.
     private static String reason(Exception failure) {
         String all = String.valueOf(failure.getMessage());
         String first = all.split(" at line ", 2)[0];
@@ -164,7 +166,8 @@ final class ImportReader implements AutoCloseable {
         }
     }
 
-    /// etcd omits empty values.
+    /// Reads the next entry of a range response's `kvs` list, or returns null at the end of the
+    /// list. A missing value counts as empty, because etcd omits empty values.
     private @Nullable ImportEntry nextOfList() throws IOException, ImportFormatException {
         if (!json.hasNext()) {
             json.endArray();

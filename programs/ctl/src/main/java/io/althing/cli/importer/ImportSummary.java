@@ -1,12 +1,11 @@
 package io.althing.cli.importer;
 
-/// The progress of an import.
+/// The counts of an import so far.
 ///
-/// @param keys number of keys written, or to be written
-/// @param bytes size of these keys and values
-/// @param existing other keys that exist already and were not changed; in a dry run, number
-///     of existing keys
-/// @param leases number of keys that had a lease in the source
+/// @param keys the number of keys written or, in a dry run, the number of new keys
+/// @param bytes the total size of those keys and their values
+/// @param existing the number of keys that already existed and were not changed
+/// @param leases how many of the keys in `keys` had a lease in the source
 record ImportSummary(long keys, long bytes, long existing, long leases) {
     static final ImportSummary NOTHING = new ImportSummary(0, 0, 0, 0);
 

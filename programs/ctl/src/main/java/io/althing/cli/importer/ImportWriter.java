@@ -19,7 +19,8 @@ import java.util.function.Consumer;
 
 /// Writes keys in order, many per transaction. Not thread-safe.
 final class ImportWriter {
-    /// The default limits of members are 128 operations and 1.5 MiB per transaction.
+    /// The maximum number of keys in a batch. This and the size below stay under the members'
+    /// default limits of 128 operations and 1.5 MiB per transaction.
     private static final int KEYS_MAX = 100;
 
     private static final long BYTES_MAX = 512 * 1024;
@@ -28,7 +29,7 @@ final class ImportWriter {
     enum Mode {
         WRITE,
         WRITE_IF_ABSENT,
-        /// Only check whether it exists.
+        /// Writes nothing, and only checks whether the key exists. A dry run uses this mode.
         LOOK
     }
 
@@ -41,7 +42,9 @@ final class ImportWriter {
     private int keysMax = KEYS_MAX;
     private ImportSummary importSummary = ImportSummary.NOTHING;
 
-    /// @param progress called after each transaction
+    /// Creates a writer with an empty batch.
+    ///
+    /// @param progress receives the counts after each transaction
     ImportWriter(Kv kv, Mode mode, Consumer<ImportSummary> progress) {
         this.kv = kv;
         this.mode = mode;
@@ -52,13 +55,15 @@ final class ImportWriter {
         return importSummary;
     }
 
-    /// Returns the keys without a confirmed result, in order.
+    /// Returns the keys whose write has not been confirmed yet, in input order.
     List<ImportEntry> open() {
         return List.copyOf(batch);
     }
 
-    /// @throws AlthingException if a transaction failed; [#open()] returns its keys and [#tally()]
-    ///     describes the earlier ones
+    /// Adds a key to the current batch. If the batch is full, writes it first.
+    ///
+    /// @throws AlthingException if a transaction fails. [#open()] then returns the unconfirmed
+    ///     keys, and [#tally()] counts the earlier keys.
     void add(ImportEntry importEntry) {
         // A transaction may write a key only once.
         if (batch.size() >= keysMax || bytes + importEntry.size() > BYTES_MAX || keys.contains(importEntry.key())) {
@@ -80,8 +85,7 @@ final class ImportWriter {
                     count(some.get(i), done.results().get(i));
                 }
             } catch (InvalidRequestException | AccessDeniedException e) {
-                // The member has lower limits, or one key is too large: continue with smaller transactions to find
-                // it.
+                // The member may have lower limits, or a single key may be the cause. Halve the batch to find out.
                 if (count == 1) {
                     batch.subList(1, batch.size()).clear();
                     throw e;

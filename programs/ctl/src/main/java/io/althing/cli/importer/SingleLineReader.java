@@ -4,8 +4,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
 
-/// Provides text to a parser that reads ahead, one line at a time, so that the parser never reads
-/// beyond the current line. Error messages can then name that line.
+/// A reader that returns at most one line per call. It keeps a parser that reads ahead from passing
+/// the current line, so that error messages can name that line.
 final class SingleLineReader extends Reader {
     private final BufferedReader in;
     private long line = 1;
@@ -16,12 +16,12 @@ final class SingleLineReader extends Reader {
         this.in = new BufferedReader(in);
     }
 
-    /// Returns the number of the last line read, from 1 on.
+    /// Returns the number of the last line read, starting at 1.
     long line() {
         return line;
     }
 
-    /// While set, the input appears to end after the current line.
+    /// Sets whether reading is suspended. While it is, the input appears to have ended.
     void hold(boolean isHeldNow) {
         isHeld = isHeldNow;
     }
