@@ -22,8 +22,8 @@ import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /// The content of the file that stores all contexts and the name of the current one. The file is
-/// rejected unless only its owner can access it, because whoever changes the endpoints can redirect
-/// passwords.
+/// rejected unless only its owner can access it, because another user could change the endpoints
+/// and so redirect passwords.
 ///
 /// @param current the name of the current context; empty if there is none
 public record ContextFile(String current, SortedMap<String, ClusterContext> all) {

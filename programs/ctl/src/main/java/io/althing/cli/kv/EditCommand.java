@@ -22,8 +22,9 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/// Edits a value in an editor. The new value is written only if no other client changed the key
-/// meanwhile. The edited text is never lost.
+/// The command `edit`, which opens a value in the user's editor. The new value is written only if
+/// no other client has changed the key meanwhile. If the write fails, the edited text is kept in a
+/// temporary file.
 public final class EditCommand implements Callable<Integer>, HasArguments {
     private final CommonOptions commonOptions;
     private String key = "";
@@ -63,7 +64,8 @@ public final class EditCommand implements Callable<Integer>, HasArguments {
         return 0;
     }
 
-    /// Editors add a newline at the end, which the value may not have had.
+    /// Reads the edited file. Removes a final newline if the original value had none, because
+    /// editors add one.
     private static Bytes read(Path file, Bytes before) throws IOException {
         byte[] all = Files.readAllBytes(file);
         boolean isEndAdded = all.length > 0 && all[all.length - 1] == '\n' && !endsLine(before);

@@ -10,22 +10,24 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One level of keys below a prefix: keys, and folders that end with the next slash. A folder that
-/// is larger than a page is counted and skipped, not read.
+/// Lists one level of the keys below a prefix, like a directory listing. Keys that have a further
+/// slash are grouped into folders. A folder that does not fit into one page is counted instead of
+/// being read.
 ///
-/// @param revision at which everything is read
+/// @param revision the revision at which everything is read
 record FolderListing(Kv kv, long revision) {
     private static final int PAGE = 500;
     private static final Bytes ZERO = Bytes.of(new byte[] {0});
 
-    /// A key, or a folder with all keys that begin with `name`.
+    /// One entry of the listing: either a key, or a folder, which stands for all keys that begin
+    /// with `name`.
     record Child(Bytes name, boolean isFolder, long keys) {
         private Child oneMore() {
             return new Child(name, isFolder, keys + 1);
         }
     }
 
-    /// Passes on each child, in the order of keys.
+    /// Passes each key and folder directly below the prefix to the consumer, in key order.
     void children(Bytes prefix, Consumer<Child> consumer) {
         Keys all = Keys.prefix(prefix);
         @Nullable Bytes from = all.from();
@@ -40,7 +42,8 @@ record FolderListing(Kv kv, long revision) {
         }
     }
 
-    /// Returns the start of the next page, or null after the last one.
+    /// Passes the entries of one page to the consumer. Returns the key at which the next page
+    /// starts, or null after the last page.
     private @Nullable Bytes page(Result.Found page, int prefixSize, Consumer<Child> consumer) {
         @Nullable Child open = null;
         for (KeyValue each : page.entries()) {

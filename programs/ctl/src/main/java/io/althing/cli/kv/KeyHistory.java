@@ -13,16 +13,18 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/// The history of a key, as far as the cluster keeps it: the value at the last compaction, and all
-/// events since.
+/// The history of a key, as far as the cluster still has it: the value at the last compaction, and
+/// the events since.
 ///
-/// @param oldest the value before the first event, if known
-/// @param events the newest events, in order
-/// @param leftOut number of older events that are not included
+/// @param oldest the value before the first of `events`, if it is known
+/// @param events the most recent events, oldest first
+/// @param leftOut the number of older events that are omitted because of the limit
 record KeyHistory(Optional<KeyValue> oldest, Deque<WatchEvent> events, long leftOut) {
     private static final Duration PATIENCE = Duration.ofMillis(20);
 
-    /// @param limit the most events to keep
+    /// Reads the history of a key by replaying a watch up to the current revision.
+    ///
+    /// @param limit the maximum number of events to keep
     static KeyHistory of(Althing althing, Bytes key, long limit) {
         long now = althing.kv().get(Get.key(key)).await().revision();
         long compacted = 0;
@@ -30,7 +32,8 @@ record KeyHistory(Optional<KeyValue> oldest, Deque<WatchEvent> events, long left
             try {
                 return since(compacted, althing, key, now, limit);
             } catch (CompactedException e) {
-                // The first time, this is the start of the history; later, a compaction in the meantime.
+                // Start again at the compacted revision. The first failure reveals where the history begins; a
+                // later one means that another compaction has happened.
                 if (e.compactRevision() <= compacted) {
                     throw e;
                 }
@@ -51,7 +54,8 @@ record KeyHistory(Optional<KeyValue> oldest, Deque<WatchEvent> events, long left
         try (WatchReader reader = althing.watches().read(Watch.key(key).since(compacted + 1))) {
             reader.started();
             while (reader.told() < now) {
-                // The watch may have no events up to now, and none later.
+                // Request a progress notification, because the key may never get an event that shows that the watch
+                // has reached `now`.
                 reader.askProgress();
                 for (WatchEvent event : reader.next(PATIENCE)) {
                     if (event.revision() <= now) {

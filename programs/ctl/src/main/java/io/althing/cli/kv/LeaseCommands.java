@@ -23,7 +23,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 
-/// Leases, to which keys are attached.
+/// The `lease` commands. A lease has a time to live, and the keys attached to it are deleted when
+/// it ends.
 public final class LeaseCommands {
     private LeaseCommands() {}
 

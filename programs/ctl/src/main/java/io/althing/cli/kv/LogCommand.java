@@ -61,7 +61,7 @@ public final class LogCommand implements Callable<Integer>, HasArguments {
     private void show(KeyHistory keyHistory) {
         List<List<String>> entries = new ArrayList<>();
         Optional<KeyValue> before = keyHistory.oldest();
-        // If events are left out, the oldest value is used for comparison only.
+        // If events are omitted, the oldest value is not shown. It only serves as the base of the first diff.
         if (keyHistory.leftOut() == 0) {
             before.ifPresent(oldest -> entries.add(entry(oldest, Optional.empty(), " (before compaction)")));
         }

@@ -16,7 +16,7 @@ import io.althing.client.kv.Keys;
 import io.althing.client.kv.Result;
 import java.util.concurrent.Callable;
 
-/// Shows one level of keys.
+/// The command `ls`. It shows the keys and folders directly below a prefix.
 public final class LsCommand implements Callable<Integer>, HasArguments {
     private final CommonOptions commonOptions;
     private String prefix = "";
@@ -56,7 +56,8 @@ public final class LsCommand implements Callable<Integer>, HasArguments {
         return 0;
     }
 
-    /// Returns the number of keys, and the revision for all further reads.
+    /// Counts the keys with a prefix. The result also has the revision that all further reads must
+    /// use.
     static Result.Found total(CommonOptions commonOptions, Althing althing, Bytes prefix, long revision) {
         if (revision < 0) {
             throw CommandFailure.misused("--rev must be at least 1");

@@ -16,7 +16,7 @@ import java.util.concurrent.Callable;
 
 /// Writes one key.
 public final class PutCommand implements Callable<Integer>, HasArguments {
-    /// More than any member accepts; it limits what is read from a pipe.
+    /// The maximum number of bytes read from standard input. It is more than any member accepts.
     private static final int VALUE_BYTES_MAX = 64 * 1024 * 1024;
 
     private final CommonOptions commonOptions;

@@ -21,8 +21,9 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Parses a transaction in the format of etcdctl's `txn`: comparisons, operations if all hold,
-/// operations if not. An empty line ends each part.
+/// Parses a transaction in the format of etcdctl's `txn`. The input has three parts, each ended by
+/// an empty line: the comparisons, the operations to run if all comparisons are true, and the
+/// operations to run otherwise.
 public final class TransactionParser {
     private static final Pattern COMPARISON =
             Pattern.compile("(\\w+)\\(\\s*(\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^)\\s]*)\\s*\\)\\s*(!=|=|<|>)\\s*(.*)");
@@ -53,8 +54,11 @@ public final class TransactionParser {
         this.prompt = prompt;
     }
 
-    /// @param prompt called before each part with a description of it
-    /// @throws IllegalArgumentException with the line and the reason
+    /// Reads and parses one transaction.
+    ///
+    /// @param prompt receives the title of each part before the part is read
+    /// @throws IllegalArgumentException if the input is invalid; the message has the line and the
+    ///     reason
     public static Transaction read(BufferedReader in, Consumer<String> prompt) throws IOException {
         TransactionParser transactionParser = new TransactionParser(in, prompt);
         List<Condition> conditions = transactionParser.part("compares:", TransactionParser::condition);

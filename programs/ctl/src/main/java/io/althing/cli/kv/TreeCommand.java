@@ -65,7 +65,8 @@ public final class TreeCommand implements Callable<Integer>, HasArguments {
         });
     }
 
-    /// A branch is drawn once it is known whether another one follows.
+    /// Prints the entries below a prefix, recursively. Each entry is held back until the next one
+    /// arrives, because the last entry is drawn differently.
     private void draw(FolderListing folderListing, Bytes from, String indent, int levels) {
         Deque<FolderListing.Child> waiting = new ArrayDeque<>();
         Consumer<Boolean> drawNext = isLast -> {

@@ -48,7 +48,7 @@ public final class WatchCommand implements Callable<Integer>, HasArguments {
                 WatchReader reader = althing.watches().read(Watch.of(keys).since(revision))) {
             commonOptions.printNote("watching from revision " + reader.started() + " on");
             long shown = 0;
-            // A closed pipe ends the command, too.
+            // Also stop when the output pipe is closed.
             while (shown < count && !commonOptions.terminal().out().checkError()) {
                 for (WatchEvent event : reader.next()) {
                     if (shown++ < count) {

@@ -10,7 +10,10 @@ import java.util.List;
 /// Splits a line into words: at spaces, with `'literal text'` and `"text with \x00 escapes"` in
 /// Go's syntax.
 final class WordTokenizer {
-    /// @param isQuoted a quoted word is no option, even if it begins with a dash
+    /// One word of the line.
+    ///
+    /// @param isQuoted whether the word was in quotes. A quoted word is never an option, even if it
+    ///     begins with a dash.
     record Word(Bytes bytes, boolean isQuoted) {
         String text() {
             return bytes.utf8();
@@ -28,7 +31,9 @@ final class WordTokenizer {
         this.line = line;
     }
 
-    /// @throws IllegalArgumentException for an unclosed quote or an unknown escape
+    /// Splits a line into words.
+    ///
+    /// @throws IllegalArgumentException if a quote is not closed or an escape sequence is unknown
     static List<Word> of(String line) {
         WordTokenizer wordTokenizer = new WordTokenizer(line);
         List<Word> all = new ArrayList<>();

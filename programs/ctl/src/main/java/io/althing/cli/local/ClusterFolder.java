@@ -14,11 +14,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The folder with the data, the logs and the process ids of a cluster on this machine.
+/// The folder that holds the data, the logs and the process ids of a cluster on this machine.
 ///
-/// @param path the physical path, so that a process is recognised by it from any working directory
+/// @param path the absolute path with symbolic links resolved, so that a member's process can be
+///     recognised by it from any working directory
 public record ClusterFolder(Path path) {
-    /// The beginning of the name of the demo's temporary folder.
+    /// The prefix of the name of the demo's temporary folder.
     public static final String DEMO_PREFIX = "althing-demo";
 
     private static final String MEMBERS = "members=";
@@ -34,7 +35,8 @@ public record ClusterFolder(Path path) {
         }
     }
 
-    /// Returns the folder of commands without `--data`.
+    /// Returns the default folder, `.althing` in the working directory, which commands use without
+    /// `--data`.
     static ClusterFolder usual() {
         return at(".althing");
     }
@@ -43,13 +45,14 @@ public record ClusterFolder(Path path) {
         return String.valueOf(path.getFileName()).matches(DEMO_PREFIX + "\\d+");
     }
 
-    /// Shows that the folder belongs to a cluster, and has the number of members.
+    /// Returns the path of the marker file, which identifies the folder as a cluster's and records
+    /// the number of members.
     Path marker() {
         return path.resolve("althing-cluster");
     }
 
-    /// Exists while the members are stopped on purpose, which an `up` in the foreground must not
-    /// report.
+    /// Returns the path of a file that exists while the members are being stopped on purpose. It
+    /// keeps an `up` that runs in the foreground from reporting them as failed.
     Path stoppingMarker() {
         return path.resolve("stopping");
     }
@@ -70,7 +73,8 @@ public record ClusterFolder(Path path) {
         return clusters().stream().flatMap(List::stream).toList();
     }
 
-    /// Returns the members of each cluster. The first cluster keeps the map of sharded keys.
+    /// Returns the members, grouped by cluster. If there are several clusters, the first one stores
+    /// the map of sharded keys.
     List<List<LocalMember>> clusters() {
         try {
             List<String> lines = Files.readString(marker()).strip().lines().toList();
@@ -105,7 +109,8 @@ public record ClusterFolder(Path path) {
                 .toList();
     }
 
-    /// Does not depend on the marker, so that members can be stopped when it is damaged.
+    /// Returns the members that are running. It does not read the marker file, so it works even if
+    /// that file is damaged.
     List<LocalMember> running() {
         return members(LocalMember.COUNT_MAX).stream()
                 .filter(LocalMember::isRunning)
@@ -116,7 +121,7 @@ public record ClusterFolder(Path path) {
         return firstCluster().stream().map(LocalMember::endpoint).toList();
     }
 
-    /// Returns the addresses of the members by the label of a protocol besides etcd's.
+    /// Returns the members' addresses for each protocol other than etcd's, by protocol name.
     public Map<String, List<String>> servedAddresses() throws IOException {
         Map<String, List<String>> all = new LinkedHashMap<>();
         for (LocalMember member : firstCluster()) {
@@ -127,8 +132,8 @@ public record ClusterFolder(Path path) {
         return all;
     }
 
-    /// Returns lines for users: the console, and the setting that points each kind of client to all
-    /// members.
+    /// Returns the lines that tell the user how to connect: the URL of the console, and for each
+    /// kind of client the setting that lists all members.
     public List<String> clientSettings() throws IOException {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("endpoints", String.join(",", endpoints()));
@@ -154,7 +159,7 @@ public record ClusterFolder(Path path) {
                 .orElse(String.join(",", addresses));
     }
 
-    /// Whether a new cluster can be created here.
+    /// Returns whether the folder is missing or empty, so that a new cluster can be created in it.
     boolean isUnused() throws IOException {
         if (!Files.isDirectory(path)) {
             return !Files.exists(path);
@@ -164,8 +169,8 @@ public record ClusterFolder(Path path) {
         }
     }
 
-    /// Creates the folder and its marker unless they exist. Returns the folder with its physical
-    /// path.
+    /// Creates the folder and its marker file unless they exist. Returns the folder with symbolic
+    /// links resolved.
     ClusterFolder create(int count, int clusters) throws LauncherException {
         try {
             Files.createDirectories(path);
@@ -179,10 +184,10 @@ public record ClusterFolder(Path path) {
         }
     }
 
-    /// Deletes the files of the cluster, and the folder if it has no others. The marker is the last
-    /// file, so that an interrupted call can be repeated.
+    /// Deletes the files of the cluster, and then the folder if it is empty. The marker file is
+    /// deleted last, so that an interrupted call can be repeated.
     ///
-    /// @return whether the folder is deleted
+    /// @return whether the folder itself was deleted
     boolean erase() throws IOException {
         for (LocalMember member : members(LocalMember.COUNT_MAX)) {
             deleteTree(member.dataDirectory());

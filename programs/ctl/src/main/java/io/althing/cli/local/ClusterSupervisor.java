@@ -25,11 +25,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Starts and stops the processes of a cluster on this machine. They outlive this JVM, and another
-/// one can stop them.
+/// Starts and stops the processes of a cluster on this machine. The processes outlive this JVM, and
+/// another JVM can stop them later.
 public final class ClusterSupervisor {
     private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
-    /// How long `start` waits for one member, which cannot serve while the majority is stopped.
+    /// How long `start` waits for a restarted member to serve. A limit is needed because the member
+    /// cannot serve while the majority is stopped.
     private static final Duration REJOIN_LIMIT = Duration.ofSeconds(90);
 
     /// How often `up` says what it is still waiting for.
@@ -42,14 +43,16 @@ public final class ClusterSupervisor {
     private final Launcher launcher;
     private final PrintStream notes;
 
-    /// The processes that this JVM has started. Their arguments do not identify them at once.
+    /// The member processes that this JVM has started. They are remembered because a process cannot
+    /// be recognised by its arguments right after its start.
     private final Map<LocalMember, Process> children = new ConcurrentHashMap<>();
 
-    /// The node, if this JVM has started it.
+    /// The process of the Kubernetes node, if this JVM has started it.
     @GuardedBy("this")
     private @Nullable Process nodeChild;
 
-    /// Set with the lock of this object, so that no member starts while a signal stops the others.
+    /// Whether the cluster is being stopped. It is set while holding this object's lock, so that no
+    /// member starts while a signal handler stops the others.
     private volatile boolean isStopping;
 
     ClusterSupervisor(ClusterFolder folder, Launcher launcher, PrintStream notes) {
@@ -58,7 +61,8 @@ public final class ClusterSupervisor {
         this.notes = notes;
     }
 
-    /// Fails if another process has a port without which a new cluster cannot start.
+    /// Checks that the client and peer ports of the first `count` members are free, and fails if
+    /// another process uses one.
     public static void checkPorts(int count, Launcher launcher) throws LauncherException, IOException {
         for (LocalMember member : ClusterFolder.usual().members(count)) {
             for (int port : List.of(member.clientPort(), member.peerPort())) {
@@ -73,9 +77,9 @@ public final class ClusterSupervisor {
         }
     }
 
-    /// Creates the folder of a cluster, unless it exists.
+    /// Creates the folder of a cluster unless it exists, and returns a supervisor for it.
     ///
-    /// @param notes for what the user should know, such as a protocol that stays off
+    /// @param notes receives messages for the user, for example that a protocol stays disabled
     public static ClusterSupervisor create(ClusterFolder folder, int count, Launcher launcher, PrintStream notes)
             throws LauncherException {
         return new ClusterSupervisor(folder.create(count, 1), launcher, notes);
@@ -85,8 +89,9 @@ public final class ClusterSupervisor {
         return folder;
     }
 
-    /// Starts all members, and waits until each of them serves. There is no time limit, because a
-    /// start on a busy machine can take minutes. If a member ends, this method stops the others.
+    /// Starts all members, and waits until each of them serves. There is no timeout, because a
+    /// start on a busy machine can take minutes. If a member exits, this method stops the others
+    /// and fails.
     public void startAll() throws LauncherException, IOException {
         List<LocalMember> members = folder.members();
         launch(members);
@@ -102,7 +107,8 @@ public final class ClusterSupervisor {
             throw LauncherException.failed("the cluster was stopped before it was ready.");
         }
         var report = new StringBuilder("the cluster did not become ready; stopping it.\n" + problem.get());
-        // A member that has ended shows the reason in its log; the others only waited for it.
+        // Show only the logs of members that have exited. They have the reason; the other members were only
+        // waiting.
         for (LocalMember member : ended(members)) {
             report.append("\n--- last lines of ").append(member.log());
             member.lastLogLines(10).forEach(line -> report.append('\n').append(line));
@@ -153,8 +159,8 @@ public final class ClusterSupervisor {
         }
     }
 
-    /// Starts a node of Kubernetes that runs the commands of pods, and waits until it is registered. If the
-    /// node ends or is refused, stops the cluster.
+    /// Starts a Kubernetes node that runs the commands of pods, and waits until it has registered.
+    /// If the node exits or is rejected, stops the cluster and fails.
     public void startNode() throws LauncherException, IOException {
         var node = new LocalNode(folder.path());
         List<String> addresses = folder.servedAddresses().get("kubernetes");
@@ -163,7 +169,7 @@ public final class ClusterSupervisor {
             throw LauncherException.failed(
                     "a node needs the Kubernetes API, whose port is taken; stopped the cluster.");
         }
-        // It outlives members that were stopped one by one.
+        // An old node may still be running if the members were stopped one by one.
         stopNode();
         long position = node.log().toFile().length();
         Process process = launch(node, addresses);
@@ -194,7 +200,8 @@ public final class ClusterSupervisor {
         return process;
     }
 
-    /// The node stops before the members, so that it can report the end of its pods.
+    /// Stops the Kubernetes node. Call this method before stopping the members, so that the node
+    /// can report that its pods have ended.
     private synchronized void stopNode() throws IOException {
         var node = new LocalNode(folder.path());
         Process child = nodeChild;
@@ -216,7 +223,8 @@ public final class ClusterSupervisor {
                 .toList();
     }
 
-    /// Waits until each member serves a linearizable read. Returns the reason if one does not.
+    /// Waits until each member serves a linearizable read. Returns empty on success, or the reason
+    /// if a member exits or the time runs out.
     private Optional<String> awaitReady(List<LocalMember> members, Duration limit) {
         long endNanos = System.nanoTime() + limit.toNanos();
         for (LocalMember member : members) {
@@ -235,11 +243,11 @@ public final class ClusterSupervisor {
         return Optional.empty();
     }
 
-    /// Returns why a member serves no read.
+    /// Tries a read on a member. Returns the reason why it failed, or empty if the member is ready.
     @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     private static Optional<String> readAt(LocalMember member) {
         try (var _ = new Socket(LocalMember.HOST, member.clientPort())) {
-            // To fail here takes the starting members less processor time than to fail in a client.
+            // Probe with a plain socket first. A full client would take CPU time away from the starting members.
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
@@ -250,14 +258,16 @@ public final class ClusterSupervisor {
             althing.kv().get("health").await();
             return Optional.empty();
         } catch (AuthenticationException | AccessDeniedException _) {
-            // A member checks permissions only after it has confirmed that its state is current.
+            // A rejected login also means ready: a member checks permissions only after it has confirmed that its
+            // state is current.
             return Optional.empty();
         } catch (AlthingException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
-    /// Sends SIGTERM to a member, or SIGKILL, and waits until it has ended.
+    /// Sends SIGTERM to a member, or SIGKILL if `isKill` is true, and waits until the process has
+    /// exited.
     public void stop(LocalMember member, boolean isKill) throws LauncherException, IOException {
         ProcessHandle process = member.process()
                 .orElseThrow(() -> LauncherException.failed(member.name() + " is not running in " + folder + "."));
@@ -312,9 +322,10 @@ public final class ClusterSupervisor {
         return child != null && child.isAlive() ? Optional.of(child.toHandle()) : member.process();
     }
 
-    /// Waits until the last member has ended, and reports once each member that ends by itself.
+    /// Waits until all members have exited. Prints a note, once, for each member that exits without
+    /// having been stopped.
     ///
-    /// @return whether all were stopped on purpose
+    /// @return whether all members were stopped on purpose
     boolean awaitEnd() {
         Set<LocalMember> failed = new HashSet<>();
         List<LocalMember> members = folder.members();
@@ -322,7 +333,7 @@ public final class ClusterSupervisor {
             List<LocalMember> ended =
                     members.stream().filter(member -> process(member).isEmpty()).toList();
             for (LocalMember member : ended) {
-                // In this order, as the marker is deleted after the process ids.
+                // Check the stopping marker first, because stopAll() deletes it after the pid files.
                 if (!Files.exists(folder.stoppingMarker()) && Files.exists(member.pidFile()) && failed.add(member)) {
                     notes.println(member.name() + " has stopped; see " + member.log());
                 }

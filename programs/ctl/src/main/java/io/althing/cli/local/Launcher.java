@@ -4,11 +4,12 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// The shell script that has started this JVM. It starts members too, as it knows their JVM options.
+/// The launcher: the shell script that has started this JVM. Members are started through it too,
+/// because it knows their JVM options.
 ///
-/// @param name how users call it, such as `./althing`
+/// @param name the name by which the user has called the script, such as `./althing`
 public record Launcher(Path script, String name) {
-    /// Reads the system properties that the script sets.
+    /// Creates the launcher from the system properties that the script sets.
     public static Launcher ofProperties() {
         return new Launcher(
                 Path.of(System.getProperty("althing.launcher", "althing")),
@@ -25,7 +26,8 @@ public record Launcher(Path script, String name) {
                 .start();
     }
 
-    /// Returns the end of a sentence about a taken port: which cluster has it, and how to stop that.
+    /// Returns the end of the error message about a port in use. It says which cluster uses the
+    /// port, and how to stop that cluster.
     String describeOwner(ClusterFolder folder) {
         if (folder.isOfDemo()) {
             return "the demo; press q in its terminal. If that is gone, '" + downCommand(folder) + "' stops it.";

@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The arguments of one of the launcher's commands. The command takes what it knows, options with a
-/// value first, and [#end] refuses the rest.
+/// Parses the arguments of a launcher command. Each method removes the arguments that it
+/// recognises. A command must parse its options with values first, and finally calls [#end], which
+/// rejects any remaining argument.
 public final class LauncherArguments {
     private final String command;
     private final List<String> rest;
@@ -16,9 +17,10 @@ public final class LauncherArguments {
         this.rest = new ArrayList<>(arguments);
     }
 
-    /// Takes `--name VALUE` or `--name=VALUE`. The last one counts.
+    /// Removes the option `--name VALUE` or `--name=VALUE`, and returns its value. If the option is
+    /// repeated, the last value wins.
     ///
-    /// @param what the kind of value for the error, such as `a folder`
+    /// @param what the kind of value for the error message, such as `a folder`
     public Optional<String> option(String name, String what) throws LauncherException {
         var words = new ArrayDeque<>(rest);
         rest.clear();
@@ -39,7 +41,8 @@ public final class LauncherArguments {
         return found;
     }
 
-    /// Takes an option whose value is a whole number from 1 to `max`.
+    /// Removes an option whose value must be a whole number from 1 to `max`, and returns that
+    /// number.
     public Optional<Integer> number(String name, int max) throws LauncherException {
         Optional<String> text = option(name, "a number");
         Optional<Integer> number = text.filter(each -> each.matches("\\d{1,9}"))
@@ -64,7 +67,8 @@ public final class LauncherArguments {
         return option("--data", "a folder").map(ClusterFolder::at);
     }
 
-    /// Takes the name of a member as the last argument that is left, and returns its number.
+    /// Parses the only remaining argument as a member name such as `m2`, and returns the member's
+    /// number.
     int endWithMember() throws LauncherException {
         Optional<String> name = rest.stream()
                 .filter(word -> word.matches("m[1-" + LocalMember.COUNT_MAX + "]"))

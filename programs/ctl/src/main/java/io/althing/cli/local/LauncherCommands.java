@@ -42,8 +42,8 @@ public final class LauncherCommands {
         }
     }
 
-    /// Translates the arguments of `status` for a folder into those for its endpoints. Without a
-    /// folder, it shows the running cluster, as `ctl` does.
+    /// Converts the arguments of `status` for a local cluster into flags with that cluster's
+    /// endpoints. Without `--data`, it selects the cluster that is running, as `ctl` does.
     public List<String> statusFlags(List<String> words) throws LauncherException {
         var arguments = new LauncherArguments("status", words);
         ClusterFolder folder = arguments
@@ -154,7 +154,7 @@ public final class LauncherCommands {
         try {
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
         } catch (IllegalStateException _) {
-            // A signal has started it.
+            // A signal has already started the shutdown hook.
         }
     }
 

@@ -2,7 +2,7 @@ package io.althing.cli.local;
 
 import java.io.PrintStream;
 
-/// A command of the launcher that failed. The message says what is wrong, and what to do.
+/// Thrown when a launcher command fails. The message says what is wrong and what to do.
 public final class LauncherException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -17,7 +17,7 @@ public final class LauncherException extends Exception {
         return new LauncherException(message, false);
     }
 
-    /// The arguments are wrong.
+    /// Returns an exception for invalid arguments. Its exit code is 2.
     public static LauncherException misused(String message) {
         return new LauncherException(message, true);
     }

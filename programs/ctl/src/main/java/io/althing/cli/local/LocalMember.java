@@ -17,16 +17,16 @@ import java.util.regex.Pattern;
 
 /// One member of a cluster on this machine: its ports, its files and its process.
 ///
-/// @param folder of the cluster
-/// @param number from 1 on
+/// @param folder the folder of the cluster
+/// @param number the number of the member, starting at 1
 public record LocalMember(Path folder, int number) {
     static final int COUNT_MAX = 7;
     static final String HOST = "127.0.0.1";
 
     private static final List<Integer> CLIENT_PORTS = List.of(2379, 22379, 32379, 42379, 52379, 62379, 12379);
 
-    /// Added to the ports of the other protocols. The sums stay below the ports that the system gives
-    /// to outgoing connections.
+    /// The offset that each member adds to the default ports of the other protocols. The resulting
+    /// ports stay below the range that the operating system uses for outgoing connections.
     private static final List<Integer> PORT_OFFSETS = List.of(0, 10_000, 20_000, 10_002, 20_002, 10_004, 20_004);
 
     public String name() {
@@ -69,12 +69,13 @@ public record LocalMember(Path folder, int number) {
         return folder.resolve(name() + ".pid");
     }
 
-    /// Returns the first flags of its process. They identify it, even if another checkout started it.
+    /// Returns the first flags on the member's command line. The process is recognised by them,
+    /// even if it was started from another checkout.
     List<String> identifyingFlags() {
         return List.of("--name", name(), "--data-dir", dataDirectory().toString());
     }
 
-    /// Returns the recorded process if it is running and is this member.
+    /// Returns the process that the pid file names, if it is running and really is this member.
     Optional<ProcessHandle> process() {
         return recordedProcess(pidFile(), identifyingFlags());
     }
@@ -93,7 +94,8 @@ public record LocalMember(Path folder, int number) {
         return process().isPresent();
     }
 
-    /// Returns the address of each protocol besides etcd's, as the log has them for the last start.
+    /// Returns the address of each protocol other than etcd's, as the member has logged them at its
+    /// most recent start.
     Map<String, String> servedAddresses() throws IOException {
         Pattern started = Pattern.compile("event=protocol_started protocol=([a-z0-9]+) listen=\\[[a-z]+://([^],]+)");
         Map<String, String> complete = new LinkedHashMap<>();
@@ -122,7 +124,8 @@ public record LocalMember(Path folder, int number) {
         return List.copyOf(last);
     }
 
-    /// A killed process may have left half a character, which [Files#lines] would refuse.
+    /// Passes each line of the log to the consumer. It avoids [Files#lines], which would fail on
+    /// the incomplete character that a killed process may leave.
     private void readLog(Consumer<String> lines) throws IOException {
         try (var reader = new BufferedReader(new FileReader(log().toFile(), StandardCharsets.UTF_8))) {
             reader.lines().forEach(lines);

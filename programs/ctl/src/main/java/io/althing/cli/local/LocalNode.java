@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// The node of Kubernetes that runs beside a cluster on this machine. Its process is the launcher,
-/// which starts the agent again if that is killed.
+/// The Kubernetes node that runs next to a cluster on this machine. Its process is the launcher
+/// script, which restarts the agent if the agent is killed.
 ///
-/// @param folder of the cluster
+/// @param folder the folder of the cluster
 record LocalNode(Path folder) {
     static final String NAME = "local";
 
@@ -28,7 +28,9 @@ record LocalNode(Path folder) {
         return folder.resolve("node.pid");
     }
 
-    /// @param addresses where members serve the Kubernetes API
+    /// Starts the node and writes its pid file.
+    ///
+    /// @param addresses the addresses at which the members serve the Kubernetes API
     Process launch(Launcher launcher, List<String> addresses) throws IOException {
         String servers = addresses.stream().map("http://"::concat).collect(Collectors.joining(","));
         Process process = new ProcessBuilder(
@@ -54,7 +56,7 @@ record LocalNode(Path folder) {
                 pidFile(), List.of("--data-dir", dataDirectory().toString()));
     }
 
-    /// Returns what the agent has logged from a position on.
+    /// Returns the agent's log, starting at the given byte offset.
     String logFrom(long position) {
         try (var in = Files.newInputStream(log())) {
             in.skipNBytes(position);

@@ -11,21 +11,26 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// A protocol with ports of its own that members on this machine serve. The launcher does not have
-/// the server's classes, so it reads the protocols from `protocols.txt`, which is generated from
-/// their modules.
+/// Describes a protocol that has its own ports, for starting members on this machine. The launcher
+/// does not have the server's classes, so it reads these descriptions from `protocols.txt`, which
+/// is generated from the protocol modules.
 ///
-/// @param label its name in flags and logs
-/// @param ports the main port comes first
-/// @param flags what the launcher adds to the command line while the protocol is on
+/// @param label the name of the protocol in flags and logs
+/// @param ports the ports of the protocol, the main port first
+/// @param flags the flags that the launcher adds to a member's command line if the protocol is
+///     enabled
 public record LocalProtocol(String label, List<Port> ports, List<String> flags) {
     private static final List<LocalProtocol> ALL = load();
 
-    /// @param number the port at m1
-    /// @param hint the text before the addresses in the launcher's output; empty if it omits this port
+    /// One port of a protocol, and how the launcher prints its addresses.
+    ///
+    /// @param number the port number on the first member, m1
+    /// @param hint the text before the addresses in the launcher's output; empty if the output
+    ///     omits this port
     /// @param scheme the text before each address
     /// @param separator the text between two addresses
-    /// @param addressesFlag the flag that takes the addresses of all members; empty if there is none
+    /// @param addressesFlag the flag of `serve` that takes the addresses of all members; empty if
+    ///     there is none
     public record Port(int number, String hint, String scheme, String separator, String addressesFlag) {
         int at(LocalMember member) {
             return number + member.portOffset();
@@ -40,25 +45,28 @@ public record LocalProtocol(String label, List<Port> ports, List<String> flags) 
         return ALL;
     }
 
-    /// Returns nothing for the protocol of a plug-in.
+    /// Returns the protocol with this name. Returns empty if it is unknown, as the protocol of a
+    /// plug-in is.
     static Optional<LocalProtocol> find(String label) {
         return ALL.stream().filter(protocol -> protocol.label.equals(label)).findFirst();
     }
 
+    /// Returns the protocol with this name.
+    ///
     /// @throws IllegalArgumentException if the server has no such protocol
     public static LocalProtocol named(String label) {
         return find(label).orElseThrow(() -> new IllegalArgumentException("there is no protocol " + label));
     }
 
-    /// Returns addresses of the main port as the clients expect them.
+    /// Formats addresses of the main port as the list that this protocol's clients expect.
     public String join(List<String> addresses) {
         return ports.getFirst().join(addresses);
     }
 
-    /// Returns the settings that point clients to the members, one for each kind of client.
+    /// Returns the settings with which clients connect to the members, one for each kind of client.
     ///
-    /// @param members those that serve the protocol
-    /// @param addresses where these members have opened the main port
+    /// @param members the members that serve the protocol
+    /// @param addresses the addresses of the main port on those members
     List<String> hints(List<LocalMember> members, List<String> addresses) {
         List<String> hints = new ArrayList<>(List.of(ports.getFirst().hint + join(addresses)));
         for (Port port : ports.subList(1, ports.size())) {

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Several clusters on this machine, which divide the sharded keys by their first letter.
+/// Sets up several clusters on this machine that share the sharded keys. Each cluster gets a range
+/// of first letters.
 
 final class LocalShards {
     private static final int LETTERS = 26;
@@ -20,7 +21,7 @@ final class LocalShards {
 
     /// Returns the number of clusters that `up` starts.
     ///
-    /// @param size the members of each
+    /// @param size the number of members in each cluster
     static int clusterCount(ClusterFolder folder, int size, Optional<Integer> wanted) throws LauncherException {
         int recorded = folder.clusters().size();
         int count = wanted.orElse(Math.max(1, recorded));
@@ -52,7 +53,8 @@ final class LocalShards {
         }
     }
 
-    /// Returns lines for users; none for a single cluster.
+    /// Returns the lines that describe the clusters to the user. The list is empty if there is only
+    /// one cluster.
     static List<String> describe(ClusterFolder folder, Launcher launcher) {
         List<List<LocalMember>> clusters = folder.clusters();
         if (clusters.size() == 1) {

@@ -5,7 +5,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.Base64;
 
-/// The file that `serve --secret-keys file:PATH` reads.
+/// Generates the content of a master key file, which `serve --secret-keys file:PATH` reads.
 public final class MasterKeyFile {
     private static final int KEY_BYTES = 32;
 

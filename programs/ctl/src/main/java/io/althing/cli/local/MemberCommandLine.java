@@ -13,17 +13,20 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.StringJoiner;
 
-/// The flags of members on this machine, which depend on the ports that other processes have.
-/// Create it before any of the members starts.
+/// Builds the flags for the members of a cluster on this machine. The flags depend on which ports
+/// other processes use, so create this object before starting any member.
 final class MemberCommandLine {
     private static final String LOOPBACK = "127.0.0.0/8,::1";
 
     private final StringJoiner initialCluster = new StringJoiner(",");
 
-    /// The addresses of all members by their flag, for clients that ask one member for the others.
+    /// The addresses of all members on a protocol's port, by the name of the flag that takes them.
+    /// They serve clients that ask one member for the addresses of the others.
     private final Map<String, String> memberAddresses = new HashMap<>();
 
-    /// @param members all of the cluster
+    /// Checks which ports are free, and prepares the flags that all members share.
+    ///
+    /// @param members all members of the cluster
     MemberCommandLine(List<LocalMember> members) throws IOException {
         for (LocalMember member : members) {
             initialCluster.add(member.name() + "=" + member.peerUrl());
@@ -49,10 +52,10 @@ final class MemberCommandLine {
         return addresses.toString();
     }
 
-    /// Turns on all protocols but those whose port is taken: programs of users often listen on
-    /// 8080.
+    /// Returns the flags of one member. They enable all protocols except those whose port is in
+    /// use, as port 8080 often is.
     ///
-    /// @param notes gets a line for each such port
+    /// @param notes receives a line for each protocol that stays disabled
     List<String> flags(LocalMember member, PrintStream notes) throws IOException {
         var protocols = new StringBuilder("all");
         List<String> protocolFlags = new ArrayList<>();
@@ -96,8 +99,9 @@ final class MemberCommandLine {
         return OptionalInt.empty();
     }
 
-    /// Binds without listening. Some systems let a socket for one address hide that for all, so
-    /// this tries both.
+    /// Returns whether a port is in use, by trying to bind it. It tries both the loopback and the
+    /// wildcard address, because some systems allow binding one while another process has bound the
+    /// other.
     @SuppressWarnings("AddressSelection") // The host is a literal loopback address.
     static boolean isTaken(int port) throws IOException {
         for (var address : List.of(new InetSocketAddress(LocalMember.HOST, port), new InetSocketAddress(port))) {

@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds the cluster that runs on this machine from any working directory. Its ports are fixed, so
-/// there is at most one. A file in the user's home names its folder; what the file says counts only
-/// while a member in that folder is running.
+/// Finds the cluster that is running on this machine, from any working directory. There is at most
+/// one, because the ports are fixed.
+///
+/// A file in the user's home directory records the folder of the last cluster that was started. The
+/// record is used only while a member in that folder is running.
 public final class RunningCluster {
     private RunningCluster() {}
 
-    /// Returns the endpoints of all members, those that run first; none if no member is running.
+    /// Returns the endpoints of all members, with the running members first. The list is empty if
+    /// no member is running.
     public static List<String> endpoints(Map<String, String> environment) {
         List<String> running = new ArrayList<>();
         List<String> stopped = new ArrayList<>();
@@ -39,7 +42,7 @@ public final class RunningCluster {
                 Files.writeString(file(Files.createDirectories(state.get())), folder.toString());
             }
         } catch (IOException _) {
-            // Without a writable home, only a cluster in the usual folder is found.
+            // Without a writable home directory, only a cluster in the default folder can be found.
         }
     }
 

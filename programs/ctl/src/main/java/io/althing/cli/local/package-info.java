@@ -1,5 +1,6 @@
-/// A cluster of processes on this machine: what the launcher's commands `up`, `down`, `stop` and
-/// `start` do. The demo uses it too, and `ctl` finds its members here.
+/// Runs a cluster as processes on this machine. This package implements the launcher's commands
+/// `up`, `down`, `stop` and `start`. The demo uses it too, and `ctl` uses it to find the members of
+/// the local cluster.
 @NullMarked
 package io.althing.cli.local;
 

@@ -8,7 +8,8 @@ import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 
-/// Sets how much a topic may keep before senders are refused.
+/// The command `topic quota`. It sets how many messages and bytes a topic may hold before new
+/// messages are rejected.
 final class QuotaCommand extends ClusterCommand {
     private String name = "";
     private long messages;

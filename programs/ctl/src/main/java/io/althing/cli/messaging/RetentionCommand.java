@@ -12,7 +12,8 @@ import io.althing.client.Althing;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Sets how long a topic keeps messages, and how many.
+/// The command `topic retention`. It sets the age and the total size above which a topic deletes
+/// its oldest messages.
 final class RetentionCommand extends ClusterCommand {
     private final ConfirmOption confirmOption = new ConfirmOption();
     private String name = "";

@@ -198,7 +198,8 @@ public final class TopicCommands {
             return limits.toString();
         }
 
-        /// Formats a limit in the unit of the options that set it, where that is exact.
+        /// Formats a size in MiB, the unit of the options, if it is a whole number of MiB, and
+        /// otherwise in bytes.
         private static String limit(long bytes) {
             return bytes % (1 << 20) == 0 ? (bytes >> 20) + " MiB" : bytes + " B";
         }
@@ -238,7 +239,8 @@ public final class TopicCommands {
         }
     }
 
-    /// Messages that no consumer has yet.
+    /// Returns the number of messages that still have to be delivered to a group: those that are
+    /// waiting, due for a retry, or blocked.
     static long left(SubscriptionState group) {
         return group.waiting() + group.retries() + group.blocked();
     }
@@ -312,7 +314,8 @@ public final class TopicCommands {
             }
         }
 
-        /// Returns how many messages it has printed.
+        /// Prints up to `countMax` messages of the queue `from`, and returns how many it has
+        /// printed.
         private int read(Althing althing, int from, int countMax, boolean showsQueue) {
             long next = offset;
             int left = countMax;

@@ -18,7 +18,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// What kubectl cannot do: show the changes of any object, and take them back.
+/// The commands `object history` and `object restore`. They show the changes of any Kubernetes
+/// object and revert them, which kubectl cannot do.
 public final class ObjectCommands {
     private ObjectCommands() {}
 
@@ -72,7 +73,7 @@ public final class ObjectCommands {
         @Override
         protected void execute(Althing althing) {
             List<ObjectHistory.Change> changes = new ArrayList<>();
-            // One more than is shown, for the differences of the oldest.
+            // Fetch one change more than is shown, as the base for the diff of the oldest shown change.
             while (changes.size() <= limit) {
                 var page = object(althing)
                         .changes(

@@ -15,13 +15,16 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
-/// The agents as one of them knows them by gossip. It responds while the cluster is away, too.
+/// Shows the list of agents that one agent has learned by gossip. This works even while the cluster
+/// is unreachable.
 final class AgentRing {
     private static final int OK = 200;
 
     private AgentRing() {}
 
-    /// @param address of the agent's HTTP API
+    /// Requests the list from an agent and prints it.
+    ///
+    /// @param address the address of the agent's HTTP API
     static void show(String address, CommonOptions commonOptions) {
         JsonArray all = read(address, commonOptions);
         if (commonOptions.isStructured()) {
@@ -40,7 +43,8 @@ final class AgentRing {
         }
     }
 
-    /// Members of the cluster have the same path, but do not gossip.
+    /// Returns a field of an agent's entry, or `-` if it is missing. Fields can be missing if the
+    /// address belongs to a cluster member, which serves the same path but does not gossip.
     private static String text(JsonObject agent, String name) {
         JsonElement value = agent.get(name);
         return value == null ? "-" : EscapedText.cell(value.getAsString());

@@ -12,7 +12,7 @@ import java.util.List;
 
 /// Shows the agents, which run beside applications.
 public final class AgentsCommand extends ClusterCommand {
-    /// Agents set it on their nodes.
+    /// The label that agents set on their nodes.
     private static final String AGENT = "althing-agent";
 
     private boolean isAll;

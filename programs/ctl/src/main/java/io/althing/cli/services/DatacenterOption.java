@@ -3,7 +3,7 @@ package io.althing.cli.services;
 import io.althing.cli.command.Arguments;
 import io.althing.cli.command.HasArguments;
 
-/// The data centre whose services a command shows.
+/// The option `--dc`, which selects the data centre whose services a command shows.
 final class DatacenterOption implements HasArguments {
     private String name = "";
 

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/// Shows the data centres that the cluster follows.
+/// The command `datacenters`. It shows the other data centres whose services this cluster copies,
+/// and how current each copy is.
 public final class DatacentersCommand extends ClusterCommand {
-    /// While the other cluster can be reached, its copy is confirmed more often.
+    /// A copy that is older than this is shown as outdated. While the other cluster is reachable,
+    /// its copy is confirmed more often than this.
     private static final Duration CONFIRMED = Duration.ofSeconds(30);
 
     public DatacentersCommand(Terminal terminal) {

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Commands that change one instance.
+/// The commands that change one instance of a service: `set-state`, `drain` and `deregister`.
 final class InstanceCommands {
     private InstanceCommands() {}
 
@@ -56,7 +56,7 @@ final class InstanceCommands {
             execute(althing, found.getFirst());
         }
 
-        /// Prints a result with the instance that it is about.
+        /// Prints a result. In structured output, the fields that identify the instance are added.
         void report(String human, ServiceInstance instance, String name, Object value) {
             commonOptions.print(
                     human,

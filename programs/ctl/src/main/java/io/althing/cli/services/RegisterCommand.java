@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Registers an instance that cannot do so itself.
+/// The command `services register`. It registers a service instance for a program that cannot
+/// register itself.
 final class RegisterCommand extends ClusterCommand {
     private String service = "";
     private String address = "";

@@ -51,7 +51,7 @@ final class WatchServiceCommand extends ClusterCommand {
         try (ServiceView view = althing.services().subscribe(service)) {
             view.started().await();
             view.onChange(_ -> lists.add(view.all()));
-            // A closed pipe ends the command, too.
+            // Also stop when the output pipe is closed.
             while (shown < count && !commonOptions.terminal().out().checkError()) {
                 List<ServiceInstance> next = lists.poll(PIPE_CHECK_SECONDS, TimeUnit.SECONDS);
                 if (next != null) {

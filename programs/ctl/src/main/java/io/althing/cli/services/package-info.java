@@ -1,4 +1,4 @@
-/// The service registry on the command line.
+/// The commands for the service registry, its agents and other data centres.
 @NullMarked
 package io.althing.cli.services;
 

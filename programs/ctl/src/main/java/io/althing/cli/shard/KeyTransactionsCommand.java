@@ -12,7 +12,8 @@ import io.althing.client.keys.KeyContention;
 import java.time.Duration;
 import java.time.Instant;
 
-/// Shows who waits for whom, and the keys with most conflicts.
+/// The command `key-transactions`. It shows which transactions wait for which other transactions,
+/// and the keys with the most conflicts.
 
 public final class KeyTransactionsCommand extends ClusterCommand {
     private String cluster = "";

@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// The map of sharded keys, and their values.
+/// The `shards` commands. They manage the map that assigns key ranges to clusters, and read and
+/// write sharded keys.
 
 public final class ShardCommands {
     private ShardCommands() {}

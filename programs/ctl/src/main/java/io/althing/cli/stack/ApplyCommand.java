@@ -17,7 +17,8 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// `apply` and `destroy`.
+/// The commands `stack apply` and `stack destroy`. They show a plan, ask for confirmation, and
+/// carry out the plan.
 final class ApplyCommand extends StackCommand implements ApplyListener {
     private final boolean destroys;
     private boolean isApproved;
@@ -66,7 +67,8 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
             ApplyResult result = opened.apply(plan, this);
             commonOptions.print("\n" + result.summary(), "succeeded", result.succeeded(), "summary", result.summary());
             if (!result.succeeded()) {
-                // Printed here, because after Ctrl-C the process ends with this block.
+                // Print the problems here instead of throwing: after Ctrl-C, the process exits as soon as this
+                // block ends.
                 result.problems().stream().flatMap(String::lines).forEach(commonOptions::printNote);
                 exitCode = CommandFailure.FAILED;
                 return;
@@ -114,7 +116,8 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
                 detail);
     }
 
-    /// On Ctrl-C, keeps the process alive until the running steps are saved and the lock is free.
+    /// Handles Ctrl-C: stops the apply, and keeps the process alive until the running steps are
+    /// saved and the lock is released.
     private final class Interrupt implements AutoCloseable {
         private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
         private @Nullable Thread hook;
@@ -136,7 +139,7 @@ final class ApplyCommand extends StackCommand implements ApplyListener {
                     Runtime.getRuntime().removeShutdownHook(hook);
                 }
             } catch (IllegalStateException e) {
-                // The hook is running, and ends now.
+                // The hook is already running, and will finish now.
             }
         }
     }

@@ -22,7 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// The options that the commands for a stack share, in groups that each command picks from.
+/// The options that the `stack` commands share. They are divided into groups, and each command
+/// declares the groups that it needs.
 final class StackArguments {
     private static final String STATE_PATH = "/terraform/state/";
 
@@ -132,7 +133,8 @@ final class StackArguments {
         return new PlanOptions(destroys, targets, replacements, assumesNotCreated);
     }
 
-    /// Adds the variables of a saved plan to those that were given.
+    /// Adds the variables and variable files of a saved plan to those on the command line. Rejects
+    /// options that would change the plan.
     void use(SavedPlan saved) {
         if (!planOptions(false).equals(PlanOptions.normal())) {
             throw CommandFailure.misused(
@@ -174,7 +176,8 @@ final class StackArguments {
                 backend(althing),
                 althing);
         Attribute address = stack.configuration().backendAddress().orElse(null);
-        // With another state, the plan would create everything a second time.
+        // Refuse to use a state other than the one that the backend block names: the plan would create everything a
+        // second time.
         if (name.isEmpty()
                 && address != null
                 && address.expression() instanceof Expr.Literal literal

@@ -15,7 +15,8 @@ import io.althing.stacks.plan.ResourceChange;
 import java.util.Collection;
 import java.util.Map;
 
-/// A command for the state of a stack. It prints all problems, one per line.
+/// The base class of the `stack` commands that use a stack's state. If a command fails, it prints
+/// all problems, one per line.
 abstract class StackCommand extends ClusterCommand {
     protected final StackArguments stack = new StackArguments();
     protected int exitCode;
@@ -40,7 +41,8 @@ abstract class StackCommand extends ClusterCommand {
                 + "'; `ctl state list` shows those that exist, and --name chooses one");
     }
 
-    /// Prints a plan, for programs with the actions as `tofu show -json` names them.
+    /// Prints a plan. In structured output, the actions have the same names as in `tofu show
+    /// -json`.
     protected void print(Plan plan) {
         if (!commonOptions.isStructured()) {
             commonOptions.print(plan.text());
@@ -71,7 +73,7 @@ abstract class StackCommand extends ClusterCommand {
         return array;
     }
 
-    /// Prints outputs; the sensitive ones without their values.
+    /// Prints the outputs of a stack. The values of sensitive outputs are hidden.
     protected void printOutputs(Map<String, JsonObject> outputs) {
         outputs.forEach((name, output) -> {
             Value value = StoredOutputs.decode(output);

@@ -30,9 +30,9 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// Plans and applies folders of `.tf` files.
+/// The `stack` commands, which plan and apply a folder of Terraform `.tf` files.
 public final class StackCommands {
-    /// The exit code with which Terraform reports differences.
+    /// The exit code for a plan with changes under `--detailed-exitcode`, as in Terraform.
     private static final int DIFFERENT = 2;
 
     private StackCommands() {}

@@ -12,7 +12,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The commands of `ctl state` that move states, and that override their clients.
+/// The `state` commands that download, upload, restore or delete a Terraform state, or change its
+/// lock or its policy.
 final class StateChangeCommands {
     private StateChangeCommands() {}
 

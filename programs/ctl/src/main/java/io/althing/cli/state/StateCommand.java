@@ -7,7 +7,7 @@ import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.kv.Bytes;
 
-/// A command about one stack.
+/// The base class of the `state` commands that work on the state of one stack.
 abstract class StateCommand extends ClusterCommand {
     private final String command;
     private final String description;
@@ -26,12 +26,12 @@ abstract class StateCommand extends ClusterCommand {
         arguments.parameter("NAME", "the stack, as in /terraform/state/NAME", value -> name = value);
     }
 
-    /// Prints a text of several lines that a client has written.
+    /// Prints a multi-line text that comes from a client, with its control characters escaped.
     void printText(String text) {
         text.lines().forEach(line -> commonOptions.print(EscapedText.lines(Bytes.of(line))));
     }
 
-    /// A command that asks before it acts.
+    /// A `state` command that asks for confirmation before it acts.
     abstract static class Confirmed extends StateCommand {
         private final ConfirmOption confirmOption = new ConfirmOption();
 

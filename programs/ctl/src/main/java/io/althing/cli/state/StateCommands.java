@@ -21,7 +21,7 @@ import io.althing.client.stack.StackSummary;
 import java.util.List;
 import picocli.CommandLine;
 
-/// `ctl state`, and those of its commands that show states and their history.
+/// Builds the group of `state` commands, and implements `list`, `show`, `history` and `diff`.
 public final class StateCommands {
     private StateCommands() {}
 

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Describes stacks for people and for programs.
+/// Formats stacks, their locks and their runs as text and as JSON.
 final class StateFormat {
     private StateFormat() {}
 
@@ -30,7 +30,7 @@ final class StateFormat {
         return cell(text.startsWith("OperationType") ? word(text.substring("OperationType".length())) : text);
     }
 
-    /// Returns how a client names itself, and its user if it has logged in.
+    /// Returns the name that a client has given itself, followed by its user if it has logged in.
     static String client(String who, String user) {
         return user.isEmpty() || who.isEmpty() ? cell(who + user) : cell(who) + " as " + cell(user);
     }
@@ -40,7 +40,8 @@ final class StateFormat {
                 + InstantFormat.since(lock.since(), Instant.now());
     }
 
-    /// Returns what an operator should know first.
+    /// Returns notes about what needs an operator's attention: an interrupted apply, plans to
+    /// approve, or drift.
     static List<String> remarks(StackSummary stack) {
         List<String> remarks = new ArrayList<>();
         if (stack.isInterrupted()) {

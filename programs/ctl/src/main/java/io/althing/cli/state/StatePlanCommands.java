@@ -17,7 +17,8 @@ import io.althing.client.stack.StackRun;
 import java.util.Comparator;
 import java.util.List;
 
-/// The commands of `ctl state` for what the engine and agents report: runs, drift and plans.
+/// The `state` commands that show the runs, the drift and the plans of a stack, and approve or
+/// reject plans.
 final class StatePlanCommands {
     private StatePlanCommands() {}
 

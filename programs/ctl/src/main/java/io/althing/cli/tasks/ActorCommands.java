@@ -9,7 +9,7 @@ import io.althing.client.tasks.TaskState;
 import java.util.List;
 import picocli.CommandLine;
 
-/// `ctl actors`.
+/// The command `actors`, which lists actors, and its subcommand `kill`.
 public final class ActorCommands {
     private ActorCommands() {}
 

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Collects rows, and prints them as a table or as objects.
+/// Collects rows, and prints them as a table or as JSON or YAML objects.
 final class TaskListing {
     /// One row of the table, or one object.
     static final class Line {
@@ -23,13 +23,15 @@ final class TaskListing {
             return cell(name, value, text(value));
         }
 
-        /// @param text what the table shows for the value
+        /// Adds a column to this row.
+        ///
+        /// @param text the text that the table shows; structured output has `value` instead
         Line cell(String name, Object value, String text) {
             cells.put(name.toUpperCase(Locale.ROOT).replace('_', ' '), text.isEmpty() ? "-" : EscapedText.cell(text));
             return detail(name, value);
         }
 
-        /// Adds what the table leaves out.
+        /// Adds a field that appears only in structured output, not in the table.
         Line detail(String name, Object value) {
             namesAndValues.addAll(List.of(name, value));
             return this;

@@ -6,7 +6,7 @@ import java.time.Duration;
 public final class DurationText {
     private DurationText() {}
 
-    /// Returns the two largest units of a duration that is not negative, such as `3 h 20 min`.
+    /// Formats a non-negative duration with its two largest units, such as `3 h 20 min`.
     public static String of(Duration duration) {
         if (duration.toDays() > 0) {
             return duration.toDays() + " d " + duration.toHoursPart() + " h";

@@ -47,7 +47,7 @@ public final class EscapedText {
         return isShort ? all : all.substring(0, CELL_MAX) + "… (" + bytes.size() + " bytes)";
     }
 
-    /// The same for a text.
+    /// Escapes a string into one line, shortened for a table.
     public static String cell(String text) {
         return cell(Bytes.of(text));
     }
@@ -86,7 +86,8 @@ public final class EscapedText {
         };
     }
 
-    /// Control characters move the cursor; format characters change the direction of the text.
+    /// Returns whether a character is unsafe to print. For example, control characters can move the
+    /// cursor, and format characters can change the direction of the text.
     private static boolean mustEscape(int codePoint) {
         return switch (Character.getType(codePoint)) {
             case Character.CONTROL,
@@ -114,7 +115,8 @@ public final class EscapedText {
         return Bytes.of(out.toByteArray());
     }
 
-    /// Returns the position after the escape.
+    /// Decodes the escape sequence after a backslash into `out`, and returns the position after the
+    /// sequence.
     private static int readEscape(String text, int at, ByteArrayOutputStream out) {
         char kind = at < text.length() ? text.charAt(at) : ' ';
         switch (kind) {

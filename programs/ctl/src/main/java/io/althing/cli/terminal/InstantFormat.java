@@ -23,10 +23,11 @@ public final class InstantFormat {
 
     private InstantFormat() {}
 
-    /// Parses `15m`, `2h` or `3d` as a time in the past, or a date with optional time and zone.
+    /// Parses a point in time. The text is either a duration before `now`, such as `15m`, `2h` or
+    /// `3d`, or a date with an optional time and zone.
     ///
-    /// @param zone used if the text contains none
-    /// @throws IllegalArgumentException for anything else
+    /// @param zone the time zone to use if the text has none
+    /// @throws IllegalArgumentException if the text has neither form
     public static Instant read(String text, Instant now, ZoneId zone) {
         Matcher ago = AGO.matcher(text);
         if (ago.matches()) {

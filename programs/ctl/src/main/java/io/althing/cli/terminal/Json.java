@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Output for programs: one object per line. Bytes are text if they are valid UTF-8; otherwise they
-/// are in base64, under a name with the suffix `Base64`.
+/// Builds the JSON objects for structured output. Bytes that are valid UTF-8 become a string. Other
+/// bytes are encoded in base64, and the name of their field gets the suffix `Base64`.
 public final class Json {
     private Json() {}
 
@@ -34,8 +34,9 @@ public final class Json {
         return out;
     }
 
-    /// Returns an object from alternating names and values. Values are texts, numbers, booleans,
-    /// times, JSON, or lists and maps of them. Null stands for an empty text.
+    /// Builds an object from alternating names and values. A value may be a string, a number, a
+    /// boolean, an instant, a JSON element, or a collection or map of these. Null becomes an empty
+    /// string.
     public static JsonObject object(@Nullable Object... namesAndValues) {
         JsonObject out = new JsonObject();
         for (int i = 0; i < namesAndValues.length; i += 2) {

@@ -6,11 +6,12 @@ import io.althing.client.kv.Bytes;
 import java.util.List;
 import java.util.Optional;
 
-/// The differences between two values, by line: `-` for removed ones, `+` for added ones.
+/// Computes a line-by-line diff of two values, with `-` for removed lines and `+` for added lines.
 public final class LineDiff {
     private static final int CONTEXT_LINES = 2;
 
-    /// The time to compare grows with the number of lines times that of differences.
+    /// Larger values are not compared, because the time grows with the number of lines multiplied
+    /// by the number of differences.
     private static final int COMPARED_BYTES_MAX = 256 * 1024;
 
     private LineDiff() {}

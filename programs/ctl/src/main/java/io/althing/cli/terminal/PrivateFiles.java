@@ -11,8 +11,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 public final class PrivateFiles {
     private PrivateFiles() {}
 
-    /// Creates or replaces a file, and creates its folders. Only the owner can read what this method
-    /// creates, and a reader never sees a part of the text.
+    /// Creates or replaces a file atomically, and creates missing parent folders. Only the owner
+    /// can access the file and the new folders.
     public static void write(Path file, String text) throws IOException {
         Path folder = Files.createDirectories(
                 file.toAbsolutePath().resolveSibling(""),

@@ -22,8 +22,10 @@ public final class ProgressLine implements AutoCloseable {
         this.what = what;
     }
 
-    /// @param total 0 if unknown
-    /// @param measured description of the progress, such as `3 of 5 MB`
+    /// Updates the line, at most ten times per second.
+    ///
+    /// @param total the total amount of work; 0 if it is unknown
+    /// @param measured a description of the progress, such as `3 of 5 MB`
     public void at(long done, long total, String measured) {
         long now = System.nanoTime();
         if (!isShown || now - shownNanos < PERIOD_NANOS) {

@@ -7,23 +7,24 @@ import org.jspecify.annotations.Nullable;
 
 /// The input, output and environment of a command.
 ///
-/// @param out for results, in UTF-8
-/// @param err for errors and notes
+/// @param out the stream for results, in UTF-8
+/// @param err the stream for errors and notes
 public record Terminal(InputStream in, PrintStream out, PrintStream err, Map<String, String> environment, Input input) {
     public Terminal {
         environment = Map.copyOf(environment);
     }
 
-    /// The user at the terminal. Both questions return null if there is no terminal.
+    /// Prompts the user at the terminal. `ask` and `askPassword` return null if there is no
+    /// terminal.
     public interface Input {
         @Nullable
         String ask(String question);
 
-        /// The same, without showing the typed text.
+        /// Prompts for a password, without echoing what the user types.
         @Nullable
         String askPassword(String question);
 
-        /// Whether standard error is a terminal.
+        /// Returns whether a user is watching: standard error is a terminal.
         boolean isInteractive();
     }
 

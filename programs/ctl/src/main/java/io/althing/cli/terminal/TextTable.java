@@ -4,8 +4,8 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A table with titles. The first rows determine the widths of the columns; later rows are written
-/// at once, so a table of any length needs little memory.
+/// Prints a table with column titles. The first 500 rows are buffered to determine the column
+/// widths. Later rows are printed immediately, so a table of any length needs little memory.
 public final class TextTable implements AutoCloseable {
     private static final int MEASURED_ROWS = 500;
     private static final String GAP = "  ";
@@ -42,7 +42,7 @@ public final class TextTable implements AutoCloseable {
         return cell.codePointCount(0, cell.length());
     }
 
-    /// Writes the collected rows. Later ones are written at once.
+    /// Fixes the column widths and prints the buffered rows. Later rows are printed immediately.
     public void settle() {
         isStreaming = true;
         kept.forEach(this::write);

@@ -90,7 +90,8 @@ final class ListTransactionsCommand extends ClusterCommand {
                         + ", not " + state));
     }
 
-    /// Returns whether the list goes on after the limit.
+    /// Passes the matching transactions to the consumer, up to the limit. Returns whether there are
+    /// more.
     private boolean show(Althing althing, @Nullable State wanted, Consumer<TransactionSummary> each) {
         String next = "";
         int left = limit;
@@ -128,7 +129,8 @@ final class ListTransactionsCommand extends ClusterCommand {
         return out;
     }
 
-    /// Adds the address of a call under `name`, and its other fields under names with this prefix.
+    /// Adds the address of a call's target as the field `name`, and its action and timeout as
+    /// fields with `name` as their prefix.
     static void add(JsonObject out, String name, @Nullable Target target) {
         out.addProperty(name, target == null ? "" : target.address());
         if (target != null) {

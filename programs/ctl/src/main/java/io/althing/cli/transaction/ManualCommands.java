@@ -7,7 +7,8 @@ import io.althing.cli.terminal.EscapedText;
 import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 
-/// Commands with which operators end what is stuck. The audit log records them.
+/// The commands with which an operator finishes a stuck transaction by hand: `retry`, `resolve`,
+/// `commit` and `rollback`. The audit log records them.
 final class ManualCommands {
     private ManualCommands() {}
 

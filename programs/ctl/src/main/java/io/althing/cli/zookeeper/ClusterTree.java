@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The tree of the Althing cluster.
+/// The tree of znodes in the Althing cluster, which is the target of an import or a comparison.
 record ClusterTree(Znodes znodes) implements ZnodeSource {
     @Override
     public Optional<Znode> find(String path) {
@@ -39,7 +39,8 @@ record ClusterTree(Znodes znodes) implements ZnodeSource {
         }
     }
 
-    /// Deletes all nodes, and makes later zxids greater than those of any ensemble.
+    /// Prepares the cluster for an import. Deletes all znodes, and makes the cluster's future zxids
+    /// (ZooKeeper transaction ids) higher than any that an ensemble can have.
     void beginImport(String source) {
         int deleted;
         do {

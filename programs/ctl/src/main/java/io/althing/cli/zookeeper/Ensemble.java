@@ -19,18 +19,19 @@ import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
-/// The tree of a running ZooKeeper ensemble. Containers and nodes with a TTL look like persistent
-/// ones to clients.
+/// Reads the tree of a running ZooKeeper ensemble. Container nodes and TTL nodes are reported as
+/// persistent, because a ZooKeeper client cannot tell them apart.
 final class Ensemble implements ZnodeSource {
     static final String HIDES_KINDS = "a running ZooKeeper does not show which nodes are containers or have a TTL, so"
             + " their copies would never be deleted: copy its data directory";
 
     private static final int SESSION_MILLIS = 10_000;
 
-    /// Nodes that are read at the same time.
+    /// The maximum number of nodes that are read concurrently.
     private static final int READERS = 128;
 
-    /// What clients without the permission ADMIN see of a password's hash.
+    /// The text that ZooKeeper shows in an ACL instead of a password hash if the client lacks the
+    /// ADMIN permission.
     private static final String HIDDEN = ":x";
 
     private final String hosts;
@@ -45,8 +46,10 @@ final class Ensemble implements ZnodeSource {
         this.changes = changes;
     }
 
-    /// @param hosts as for any ZooKeeper client
-    /// @param logins each as `scheme:id`, such as `digest:user:password`
+    /// Connects to an ensemble.
+    ///
+    /// @param hosts the connect string, as for any ZooKeeper client
+    /// @param logins the credentials, each as `scheme:id`, such as `digest:user:password`
     /// @throws EnsembleLostException if no server responds in time
     static Ensemble connect(String hosts, List<String> logins, Duration timeout) throws IOException {
         EnsembleChanges changes = new EnsembleChanges();
@@ -63,9 +66,9 @@ final class Ensemble implements ZnodeSource {
         return ensemble;
     }
 
-    /// Lets the ensemble report changes.
+    /// Sets a recursive watch on the whole tree, so that the ensemble reports its changes.
     ///
-    /// @return false if it cannot, because its version is older than 3.6
+    /// @return false if the ensemble does not support such watches because it is older than 3.6
     boolean watch() throws IOException {
         return request(ROOT, () -> {
             try {

@@ -9,9 +9,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 
-/// Collects which nodes of an ensemble changed. Thread-safe.
+/// Collects the paths of the nodes that have changed in an ensemble. Thread-safe.
 final class EnsembleChanges implements Watcher {
-    /// More than these are read again with the whole tree.
+    /// The maximum number of collected paths. If more nodes change, the whole tree is compared
+    /// again instead.
     private static final int PATHS_MAX = 50_000;
 
     /// Guards all fields.
@@ -28,11 +29,11 @@ final class EnsembleChanges implements Watcher {
     @GuardedBy("lock")
     private boolean isIncomplete;
 
-    /// What changed since the last call.
+    /// The changes since the previous call of [#take].
     ///
-    /// @param paths ordered, so that parents come first
-    /// @param isIncomplete whether more may have changed: the connection was lost, or there were too
-    ///     many changes
+    /// @param paths the changed paths, sorted so that parents come before their children
+    /// @param isIncomplete whether changes may be missing, because the connection was lost or there
+    ///     were too many
     record Batch(SortedSet<String> paths, boolean isIncomplete) {}
 
     @Override
@@ -47,11 +48,11 @@ final class EnsembleChanges implements Watcher {
                 case NodeDataChanged -> add(event.getPath());
                 case NodeCreated, NodeDeleted -> {
                     add(event.getPath());
-                    // Its Stat counts the changes of its children.
+                    // The parent has changed too, because its Stat counts the changes to its children.
                     add(ZnodeSource.parent(event.getPath()));
                 }
                 default -> {
-                    // Not sent to recursive watches.
+                    // ZooKeeper does not send the other event types to recursive watches.
                 }
             }
             changed.signalAll();
@@ -69,7 +70,7 @@ final class EnsembleChanges implements Watcher {
         }
     }
 
-    /// Returns false if there is no connection in time.
+    /// Waits until the client is connected. Returns false if the timeout passes first.
     boolean awaitConnection(Duration timeout) {
         lock.lock();
         try {
@@ -86,7 +87,8 @@ final class EnsembleChanges implements Watcher {
         }
     }
 
-    /// Returns the changes, as soon as there are some, or after `timeout`.
+    /// Waits until there are changes or the timeout has passed, and then removes and returns the
+    /// collected changes.
     Batch take(Duration timeout) throws InterruptedException {
         lock.lock();
         try {

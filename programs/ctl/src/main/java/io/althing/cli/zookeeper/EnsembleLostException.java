@@ -3,7 +3,8 @@ package io.althing.cli.zookeeper;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// No server of the ensemble responds. Connect again and compare the trees, as changes were missed.
+/// Thrown if no server of the ensemble responds. Changes may have been missed, so the caller should
+/// reconnect and compare the whole trees again.
 final class EnsembleLostException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -7,7 +7,7 @@ import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import java.io.IOException;
 
-/// Copies a tree once.
+/// The command `zk import`. It copies a ZooKeeper tree into the cluster once.
 final class ImportZnodesCommand extends MigrationCommand {
     private final ReplaceOption replaceOption = new ReplaceOption();
     private final PermanenceOption permanence = new PermanenceOption();

@@ -7,7 +7,8 @@ import io.althing.cli.terminal.Terminal;
 import io.althing.client.Althing;
 import java.io.IOException;
 
-/// A command that reads a ZooKeeper tree from outside the cluster.
+/// The base class of the `zk` commands that read a tree from a ZooKeeper ensemble or data
+/// directory.
 abstract class MigrationCommand extends ClusterCommand {
     final SourceOptions sourceOptions = new SourceOptions();
 

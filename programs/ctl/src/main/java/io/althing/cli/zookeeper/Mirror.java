@@ -7,7 +7,8 @@ import java.util.List;
 
 /// Copies the tree of an ensemble to the cluster, and then its changes.
 final class Mirror {
-    /// How much longer than a comparison the time to the next one is at least.
+    /// The pause between two full comparisons is at least this many times as long as the last
+    /// comparison took.
     private static final int COMPARISON_PAUSE = 10;
 
     private final Ensemble ensemble;
@@ -20,18 +21,20 @@ final class Mirror {
         this.writer = writer;
     }
 
-    /// Makes the cluster's tree equal to that of the ensemble, and returns its number of nodes.
+    /// Makes the cluster's tree equal to the ensemble's tree, and returns the number of nodes in
+    /// it.
     long copyAll() throws IOException {
         long nodes = new TreeComparison(ensemble, cluster, writer::apply).run();
         writer.flush();
         return nodes;
     }
 
-    /// Copies changes, and returns when some may have been missed.
+    /// Copies changes continuously. Returns only when changes may have been missed.
     ///
-    /// @param period after which the trees are compared again, because ensembles do not report changes
-    ///     of ACLs. Longer if a comparison takes more than a tenth of it
-    /// @param copied called after each change
+    /// @param period the time between full comparisons of the trees, which are needed because
+    ///     ZooKeeper does not report ACL changes. The time is extended if a comparison takes more
+    ///     than a tenth of it.
+    /// @param copied is called after each batch of changes that has modified the cluster's tree
     void follow(Duration period, Runnable copied) throws IOException, InterruptedException {
         long dueNanos = System.nanoTime() + period.toNanos();
         while (true) {
@@ -55,7 +58,10 @@ final class Mirror {
         }
     }
 
-    /// @param paths parents before their children
+    /// Copies the current state of these nodes, and deletes those that no longer exist in the
+    /// ensemble.
+    ///
+    /// @param paths the paths of the nodes, with parents before their children
     private void copy(List<String> paths) throws IOException {
         List<String> missing = new ArrayList<>();
         for (String path : paths) {

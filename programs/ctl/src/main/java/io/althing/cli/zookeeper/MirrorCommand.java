@@ -10,7 +10,8 @@ import io.althing.client.error.RefusedException;
 import java.io.IOException;
 import java.time.Duration;
 
-/// Copies a tree and its changes, until it is stopped.
+/// The command `zk mirror`. It copies the tree of a running ensemble, and then keeps copying its
+/// changes until it is stopped.
 final class MirrorCommand extends MigrationCommand {
     private final ReplaceOption replaceOption = new ReplaceOption();
     private final PermanenceOption permanence = new PermanenceOption();
@@ -65,7 +66,8 @@ final class MirrorCommand extends MigrationCommand {
         }
     }
 
-    /// Returns when changes were missed.
+    /// Copies the whole tree and then follows its changes. Returns when changes may have been
+    /// missed.
     private void follow(Althing althing, Ensemble ensemble, ClusterTree cluster)
             throws IOException, InterruptedException {
         boolean isWatched = ensemble.watch();

@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The ZooKeeper tree to read: a data directory or a running ensemble.
+/// The options that select the ZooKeeper tree to read, which is either in a data directory or in a
+/// running ensemble.
 final class SourceOptions implements HasArguments {
     private @Nullable Path data;
     private @Nullable Path logs;

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the nodes that differ between two trees.
 final class TreeComparison {
-    /// Data that each cluster counts itself, ephemeral nodes included.
+    /// The name of the nodes in which ZooKeeper records quota usage. Their data is not compared,
+    /// because each cluster computes it itself and includes its ephemeral nodes.
     private static final String QUOTA_USE = "/zookeeper_stats";
 
     private final ZnodeSource source;
@@ -18,24 +19,28 @@ final class TreeComparison {
     private final Consumer<Difference> listener;
     private long compared;
 
-    /// @param listener receives nodes to write before their children, and nodes to delete after them
+    /// Creates a comparison of two trees.
+    ///
+    /// @param listener receives each difference. A node to write comes before its children, and a
+    ///     node to delete comes after them.
     TreeComparison(ZnodeSource source, ZnodeSource target, Consumer<Difference> listener) {
         this.source = source;
         this.target = target;
         this.listener = listener;
     }
 
-    /// A node that is not the same in both trees.
+    /// A node that differs between the two trees.
     ///
-    /// @param source null if only the target has it
-    /// @param target null if only the source has it
+    /// @param source the node in the source; null if only the target has it
+    /// @param target the node in the target; null if only the source has it
     record Difference(@Nullable Znode source, @Nullable Znode target) {
         String path() {
             Znode any = source == null ? target : source;
             return any == null ? "" : any.path();
         }
 
-        /// Returns what differs, with the value in the source first.
+        /// Returns the names of the attributes that differ. A numeric attribute is followed by its
+        /// values in the source and in the target.
         List<String> attributes() {
             Znode from = source;
             Znode to = target;
@@ -68,7 +73,7 @@ final class TreeComparison {
             }
         }
 
-        /// Zxids are the only long ones.
+        /// Formats a number. A `Long` is always a zxid here, and is shown in hexadecimal.
         private static String text(Object number) {
             return number instanceof Long zxid ? ZnodeFormat.hexadecimal(zxid) : number.toString();
         }
@@ -100,7 +105,7 @@ final class TreeComparison {
                 : List.of();
     }
 
-    /// Both lists are ordered.
+    /// Compares two lists of children by merging them. Both lists must be sorted by path.
     private void compareChildren(List<Znode> from, List<Znode> to) throws IOException {
         int i = 0;
         int j = 0;

@@ -10,7 +10,8 @@ import io.althing.client.Althing;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Compares the cluster's tree with another one.
+/// The command `zk verify`. It compares the cluster's znodes with those of a ZooKeeper ensemble or
+/// data directory.
 final class VerifyCommand extends MigrationCommand {
     VerifyCommand(Terminal terminal) {
         super(terminal);

@@ -13,7 +13,7 @@ import java.util.Locale;
 final class ZnodeFormat {
     private ZnodeFormat() {}
 
-    /// Returns the cells of a list of children.
+    /// Returns the table cells of one node for `zk ls`.
     static String[] cells(Znode node) {
         Znode.Stat stat = node.stat();
         String mark = node.kind() == Znode.Kind.PERSISTENT ? "" : " (" + word(node.kind()) + ")";
@@ -26,7 +26,8 @@ final class ZnodeFormat {
         };
     }
 
-    /// The names are those of ZooKeeper's command line.
+    /// Returns the attributes of a node as lines of text, with the same names as in ZooKeeper's
+    /// command-line client.
     static List<String> lines(Znode node) {
         Znode.Stat stat = node.stat();
         return List.of(
@@ -84,7 +85,8 @@ final class ZnodeFormat {
         return all;
     }
 
-    /// As in ZooKeeper's command line: create, delete, read, write, admin.
+    /// Formats permission bits as in ZooKeeper's command-line client: `cdrwa` stands for create,
+    /// delete, read, write and admin.
     private static String permissions(int sum) {
         return ((sum & 4) == 0 ? "" : "c")
                 + ((sum & 8) == 0 ? "" : "d")

@@ -5,15 +5,17 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/// A tree that can be compared with another one, node by node. It has no ephemeral nodes, as they
-/// belong to sessions, and no list of servers, which each cluster maintains itself.
+/// A tree of znodes that can be compared with another tree, node by node. Comparisons exclude
+/// ephemeral nodes, which belong to sessions, and the list of servers, which each cluster maintains
+/// itself.
 interface ZnodeSource extends AutoCloseable {
     String ROOT = "/";
 
-    /// Exists in every tree, with the quotas below it.
+    /// The path of ZooKeeper's system node. It exists in every tree, and the quotas are stored
+    /// below it.
     String SYSTEM = "/zookeeper";
 
-    /// The list of servers.
+    /// The path of the node that lists the servers of the ensemble.
     String CONFIG = SYSTEM + "/config";
 
     Optional<Znode> find(String path) throws IOException;
@@ -26,7 +28,7 @@ interface ZnodeSource extends AutoCloseable {
     /// Like [#children], but also returns the ephemeral nodes.
     List<Znode> allChildren(String path) throws IOException;
 
-    /// Returns what this is, for people.
+    /// Returns a description of this tree for messages.
     String description();
 
     @Override

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Commands that change the tree.
+/// The `zk` commands that change the tree: `create`, `set`, `rm` and `rmr`.
 final class ZnodeWriteCommands {
-    /// Deletions in one transaction.
+    /// The maximum number of deletions in one transaction.
     private static final int BATCH = 500;
 
     private ZnodeWriteCommands() {}
@@ -70,7 +70,7 @@ final class ZnodeWriteCommands {
         }
     }
 
-    /// The version that a node must have.
+    /// The option `--version`, which makes a change conditional on the version of the node's data.
     static final class VersionOption implements HasArguments {
         private int version = Znodes.ANY_VERSION;
 

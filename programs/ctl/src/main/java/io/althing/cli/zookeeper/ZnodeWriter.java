@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/// Makes the cluster's tree equal to that of a ZooKeeper ensemble, many nodes per request. Not
-/// thread-safe.
+/// Writes imported znodes to the cluster and deletes obsolete ones, in batches. Not thread-safe.
 final class ZnodeWriter {
     private static final int NODES_MAX = 500;
 
-    /// The default limit of members is 1.5 MiB per request, and one node may have 1 MiB.
+    /// The size at which a batch is sent. It stays well below the members' default limit of 1.5 MiB
+    /// per request. A single larger node, which may have 1 MiB, gets a batch of its own.
     private static final int BYTES_MAX = 256 * 1024;
 
-    /// Estimate for what a node needs besides its data and its path.
+    /// The estimated size of a node in a request, not counting its data and its path.
     private static final int NODE_BYTES = 150;
 
     private final Znodes znodes;
@@ -25,7 +25,9 @@ final class ZnodeWriter {
     private long written;
     private long deletions;
 
-    /// @param progress called with the number of written nodes after each request
+    /// Creates a writer with an empty batch.
+    ///
+    /// @param progress receives the total number of written nodes after each request
     ZnodeWriter(Znodes znodes, LongConsumer progress) {
         this.znodes = znodes;
         this.progress = progress;
@@ -40,7 +42,7 @@ final class ZnodeWriter {
         }
     }
 
-    /// Parents have to come before their children.
+    /// Adds a node to the batch. A parent must be written before its children.
     void write(Znode node) {
         int size = node.stat().dataLength() + node.path().length() + NODE_BYTES;
         if (nodes.size() >= NODES_MAX || bytes + size > BYTES_MAX) {
@@ -50,7 +52,7 @@ final class ZnodeWriter {
         bytes += size;
     }
 
-    /// Children have to come before their parents.
+    /// Adds a deletion to the batch. Children must be deleted before their parent.
     void delete(String path) {
         if (deleted.size() >= NODES_MAX) {
             flush();

@@ -19,20 +19,21 @@ import org.apache.zookeeper.server.persistence.FileTxnLog;
 import org.apache.zookeeper.server.persistence.TxnLog;
 import org.apache.zookeeper.txn.TxnHeader;
 
-/// The tree in the data directory of a ZooKeeper server, read with ZooKeeper's own classes: its
-/// newest valid snapshot, and the transactions after it. Writes nothing there. The tree has to fit
-/// into memory, as it does in ZooKeeper.
+/// Reads the tree from the data directory of a ZooKeeper server, using ZooKeeper's own classes. It
+/// loads the newest valid snapshot and replays the transactions after it, without writing to the
+/// directory. The tree must fit into memory, as it does in ZooKeeper.
 final class ZooKeeperDataDirectory implements ZnodeSource {
-    /// Both ZooKeeper's default folder in a data directory, and the version of its files.
+    /// The subfolder of a data directory in which ZooKeeper keeps its files. Its name is the
+    /// version of the file format.
     private static final String FILES = "version-2";
 
     static {
-        // Without it, ZooKeeper takes nodes with a TTL for ephemeral ones.
+        // Without this property, ZooKeeper mistakes TTL nodes for ephemeral nodes.
         System.setProperty("zookeeper.extendedTypesEnabled", "true");
-        // Only detects differences between servers.
+        // The digest is not needed here. It only detects differences between servers.
         System.setProperty("zookeeper.digest.enabled", "false");
-        // This zxid follows the digest in a snapshot. ZooKeeper would take the skipped digest for it,
-        // and the snapshot for damaged. The tree before them has a checksum of its own.
+        // In a snapshot, this zxid follows the digest. With the digest disabled, ZooKeeper would misread the digest
+        // as the zxid and report the snapshot as damaged. The tree itself has its own checksum.
         System.setProperty("zookeeper.serializeLastProcessedZxid.enabled", "false");
     }
 
@@ -40,16 +41,21 @@ final class ZooKeeperDataDirectory implements ZnodeSource {
     private final DataTree tree;
     private final long zxid;
 
-    /// @param zxid of the last transaction
+    /// Wraps a tree that has been loaded.
+    ///
+    /// @param zxid the id of the last transaction in the tree
     private ZooKeeperDataDirectory(Path directory, DataTree tree, long zxid) {
         this.directory = directory;
         this.tree = tree;
         this.zxid = zxid;
     }
 
-    /// @param data the data directory, with or without `version-2`
-    /// @param logs the directory of transaction logs; the same by default
-    /// @throws IOException if a directory cannot be read, or has damaged files; the message says which
+    /// Loads the tree from the files of a ZooKeeper server.
+    ///
+    /// @param data the data directory, or its subfolder `version-2`
+    /// @param logs the directory of the transaction logs, which is usually the same directory
+    /// @throws IOException if a directory cannot be read or has damaged files; the message says
+    ///     which
     static ZooKeeperDataDirectory read(Path data, Path logs) throws IOException {
         Path snapshots = files(data);
         DataTree tree = new DataTree();
@@ -70,8 +76,9 @@ final class ZooKeeperDataDirectory implements ZnodeSource {
         return files;
     }
 
-    /// Returns the zxid of the last transaction. A log that ends within a transaction is complete:
-    /// ZooKeeper never confirmed that transaction.
+    /// Applies the transactions after the snapshot, and returns the zxid of the last one. A log
+    /// that ends in the middle of a transaction is not an error, because ZooKeeper never confirmed
+    /// that transaction.
     private static long applyLogs(DataTree tree, Path logs, long snapshotZxid) throws IOException {
         long zxid = snapshotZxid;
         try (FileTxnLog log = new FileTxnLog(logs.toFile());

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// `migrate from zookeeper`.
+/// The command `migrate from zookeeper`. It copies the znodes of a running ensemble or of a data
+/// directory.
 public final class ZooKeeperMigration extends MigrateCommand {
     private final PermanenceOption permanence = new PermanenceOption();
     private @Nullable Path logs;
@@ -80,7 +81,9 @@ public final class ZooKeeperMigration extends MigrateCommand {
         inventory.mention("sessions", "clients open new sessions");
     }
 
-    /// @param items parents before their children
+    /// The znodes to copy.
+    ///
+    /// @param items the nodes, with parents before their children
     private record Nodes(List<Znode> items, ClusterTree cluster, String source) implements Part<Znode> {
         @Override
         public String kind() {
@@ -117,14 +120,16 @@ public final class ZooKeeperMigration extends MigrateCommand {
             } catch (NotFoundException _) {
                 return Match.MISSING;
             }
-            // Every tree has these nodes, so they are no sign of other data.
+            // Every tree has these built-in nodes, so a difference in them does not mean that the cluster holds
+            // other data.
             boolean isBuiltIn = node.path().equals(ZnodeSource.ROOT)
                     ? cluster.isEmpty()
                     : List.of(ZnodeSource.SYSTEM, ZnodeSource.SYSTEM + "/quota").contains(node.path());
             return isBuiltIn ? Match.MISSING : Match.DIFFERENT;
         }
 
-        /// A node that stays below a replaced parent could have a sequence number that is given again.
+        /// Deletes the cluster's whole tree if it is being replaced. If an old node remained below
+        /// a replaced parent, its sequence number could be assigned again.
         @Override
         public void prepare(boolean isReplacing) {
             if (isReplacing || cluster.isEmpty()) {

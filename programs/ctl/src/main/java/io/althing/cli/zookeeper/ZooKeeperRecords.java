@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 
-/// Converts records of ZooKeeper's library.
+/// Converts the ACLs and `Stat` records of ZooKeeper's library to the SDK's types.
 final class ZooKeeperRecords {
     private ZooKeeperRecords() {}
 

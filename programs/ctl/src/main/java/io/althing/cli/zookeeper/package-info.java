@@ -1,5 +1,5 @@
-/// The command `zk`: the tree that ZooKeeper's clients see, and moving it in from a ZooKeeper
-/// ensemble.
+/// The `zk` commands. They read and write the tree of znodes that ZooKeeper clients see, and copy
+/// such a tree from a ZooKeeper ensemble or its data directory.
 @NullMarked
 package io.althing.cli.zookeeper;
 

@@ -17,7 +17,7 @@ public final class InboundBudget extends ServerStreamTracer.Factory {
     }
 
     /// Creates a budget of a quarter of the direct memory, whose limit equals the heap size. The
-    /// budget has room for at least two messages of the maximum size.
+    /// budget fits at least two messages of the maximum size.
     public static InboundBudget ofThisMachine(long messageBytesMax) {
         return new InboundBudget(Math.max(Runtime.getRuntime().maxMemory() / 4, 2 * messageBytesMax));
     }

@@ -35,7 +35,7 @@ final class ProtocolDetector implements InternalProtocolNegotiator.ProtocolNegot
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final long SILENCE_SECONDS_MAX = 10;
 
-    /// The maximum size of a request body. It has room for etcd's largest request, encoded in
+    /// The maximum size of a request body. It fits etcd's largest request, encoded in
     /// base64 and wrapped in JSON.
     @Limit(of = "body of an HTTP request on the client port", unit = Limit.Unit.BYTES, beyond = "status 413")
     private static final int BODY_BYTES_MAX = 4 << 20;
