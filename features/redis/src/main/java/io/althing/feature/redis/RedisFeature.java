@@ -19,9 +19,10 @@ import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.util.List;
 
-/// Redis' keys, for locks and counters.
+/// Registers the state machine, the controllers and the native API for Redis keys with the server.
 public final class RedisFeature implements Feature {
-    /// Not a setting of Redis' protocol, because a leader without that protocol needs it, too.
+    /// The setting for [History]. It belongs to the feature and not to the Redis protocol, because
+    /// a leader that does not serve the protocol needs it too.
     private static final ProtocolSetting<Integer> HISTORY_MIB = ProtocolSetting.number(
             "redis-history-mib",
             256,
@@ -29,10 +30,10 @@ public final class RedisFeature implements Feature {
             1 << 20,
             "MiB of changes of Redis' keys after which the older half of all history is compacted; 0 for never");
 
-    /// Each lock and each `INCR` leaves an old version behind, and no client of Redis asks for a
-    /// compaction.
+    /// The limit for the history of Redis keys, above which the history is compacted. Each lock and
+    /// each `INCR` leaves an old version behind, and Redis clients never request a compaction.
     ///
-    /// @param bytesMax 0 for no limit
+    /// @param bytesMax the limit in bytes; 0 for no limit
     public record History(long bytesMax) {}
 
     @Override

@@ -24,15 +24,17 @@ import io.grpc.stub.StreamObserver;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// althing.v1.RedisKeys: the locks of Redis' clients, for operators.
+/// Implements the gRPC service `althing.v1.RedisKeys`, which lets operators list the locks of Redis
+/// clients.
 public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
     private static final int HOLDERS_MAX = 10;
     private static final int HOLDER_BYTES_MAX = 200;
 
-    /// Redisson's read-write lock has this field beside those of its holders.
+    /// A field in the hash of Redisson's read-write lock that does not name a holder.
     private static final Bytes MODE = Bytes.utf8("mode");
 
-    /// Redisson's rate limiter is an expiring hash of numbers too, with this field.
+    /// The field that identifies a Redisson rate limiter. Like a lock, a rate limiter is an
+    /// expiring hash of numbers.
     private static final Bytes RATE = Bytes.utf8("rate");
 
     private final StateAccess<RedisOperation> state;
@@ -80,11 +82,11 @@ public final class RedisKeysService extends RedisKeysGrpc.RedisKeysImplBase {
         return new String(holder.array(), 0, Math.min(holder.length(), HOLDER_BYTES_MAX), StandardCharsets.UTF_8);
     }
 
-    /// Returns none for a key that is no lock.
+    /// Returns the holders of a key that looks like a lock, or an empty list for any other key.
     private static List<Bytes> holdersOf(KeyspaceView keys, RedisKey key, RedisValue value) {
         boolean expires = value.expiresAtMillis() != 0;
         if (value.isClaimed() && value.type() == RedisValue.Type.STRING) {
-            // A number that stays is a counter with its first value.
+            // A number without an expiry is a counter that was just initialised, not a lock.
             return expires || RedisNumbers.integerOf(value.text()) == null ? List.of(value.text()) : List.of();
         }
         if (!value.isClaimed() || !expires || RedisTables.FIELDS.contains(keys, new RedisTables.Part(key, RATE))) {

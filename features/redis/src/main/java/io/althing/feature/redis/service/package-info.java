@@ -1,4 +1,4 @@
-/// The background work for Redis' keys, and their part of the native API.
+/// The native API for Redis keys, with which operators list the locks of Redis clients.
 @NullMarked
 package io.althing.feature.redis.service;
 

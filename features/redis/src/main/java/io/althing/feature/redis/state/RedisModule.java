@@ -25,7 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Redis' keys, scripts and messages.
+/// The state machine that executes Redis commands, and stores the keys, scripts and published
+/// messages.
 public final class RedisModule extends TypedStateMachine<RedisOperation> {
     public static final int NUMBER = 10;
     public static final RedisModule MACHINE = new RedisModule();
@@ -56,11 +57,11 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
         };
     }
 
-    /// Executes commands without the log.
+    /// Tries to execute read-only commands on a member's state, without the log.
     ///
     /// @param nowMillis the cluster's time as this member knows it
-    /// @return null if they need the log: they write, or one of their keys expires at about this
-    ///     time
+    /// @return the result, or null if the commands must go through the log because they write, need
+    ///     the exact time, or touch a key that has expired or is about to
     public static @Nullable RedisResult read(RedisOperation.Execute operation, KeyspaceView keys, long nowMillis) {
         try {
             return run(operation, RedisDatabase.forRead(keys, nowMillis, operation.database()));
@@ -83,7 +84,8 @@ public final class RedisModule extends TypedStateMachine<RedisOperation> {
             long bytes = RedisReply.sizeOf(replies.getLast());
             replyBytes += bytes;
             RedisDatabase.requireAtMost(replyBytes, REPLY_BYTES_MAX, "bytes in a reply");
-            // Each member keeps the replies to all operations of a log entry until it has applied the last one.
+            // Charge the reply to the budget, because each member keeps the replies to all operations of a log
+            // entry until it has applied the last.
             database.keys().budget().write(bytes);
         }
         return new RedisResult(true, replies, database.keys().revision());

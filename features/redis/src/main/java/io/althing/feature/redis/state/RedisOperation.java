@@ -9,11 +9,11 @@ import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
-/// What changes Redis' keys.
+/// An operation of the state machine `redis`.
 public sealed interface RedisOperation {
-    /// One command, or the commands of one transaction.
+    /// Executes one command, or all commands of one transaction.
     ///
-    /// @param watched nothing is executed if one of these keys has changed
+    /// @param watched the keys of `WATCH`. If one of them has changed, no command is executed
     record Execute(int database, List<RedisWords> commands, List<Watched> watched, RedisRights rights)
             implements RedisOperation, Validated {
         public static Execute of(int database, RedisWords command, RedisRights rights) {
@@ -39,9 +39,11 @@ public sealed interface RedisOperation {
         }
     }
 
-    /// @param revision of the store when the client began to watch the key
+    /// A key that a client watches with `WATCH`.
+    ///
+    /// @param revision the revision of the store when the client started to watch the key
     record Watched(int database, Bytes name, long revision) {}
 
-    /// Removes some of the keys that have expired.
+    /// Removes a bounded number of expired keys.
     record RemoveExpired() implements RedisOperation {}
 }

@@ -4,8 +4,9 @@ import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.command.ModuleResponse;
 import java.util.List;
 
-/// The response to an operation.
+/// The response to a [RedisOperation].
 ///
-/// @param replies one for each command; none if a watched key has changed
-/// @param revision of the store after the commands
+/// @param isExecuted false if the commands were skipped because a watched key has changed
+/// @param replies one reply for each command; empty if the commands were not executed
+/// @param revision the revision of the store after the commands
 public record RedisResult(boolean isExecuted, List<RedisReply> replies, long revision) implements ModuleResponse {}

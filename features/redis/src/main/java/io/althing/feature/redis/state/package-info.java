@@ -1,4 +1,4 @@
-/// The state machine `redis`.
+/// The state machine `redis`, with its operations and their results.
 @NullMarked
 package io.althing.feature.redis.state;
 

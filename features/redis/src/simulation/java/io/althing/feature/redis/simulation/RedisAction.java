@@ -26,8 +26,8 @@ record RedisAction(int id, Kind kind, String key, String holder, long number) {
         PUT_IF_UNCHANGED
     }
 
-    /// Tells the check which action has made a revision, also if its client has got no reply, and
-    /// whether the key has existed.
+    /// A script that publishes the action's id and whether its key existed. From this, the check
+    /// learns which action produced a revision, even if the client got no reply.
     private static final String ANNOUNCE =
             "redis.call('publish', 'actions', ARGV[1] .. ' ' .. redis.call('exists', KEYS[1]))";
 

@@ -24,17 +24,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Replays the actions on a model, in the order in which the history announces them. Each reply
-/// must be that of the model. A key may vanish only after its time to live, measured in true time
-/// from the sending of its request.
+/// Checks a simulated run by replaying the actions on a model, in the order in which they appear in
+/// the history. Each reply must match the model's reply. A key may expire only after its time to
+/// live, measured in true time from when its request was sent.
 final class RedisCheck {
-    /// The cluster's time runs faster by so much while it catches up with the clocks.
+    /// The fraction by which the cluster's time may run fast while it catches up with the clocks.
     private static final double CORRECTION = 1.0 / 8;
 
     private static final long SLACK_NANOS = 5_000_000L;
 
+    /// The state of one key in the model.
+    ///
     /// @param holder the text of a string, or the field of a hash
-    /// @param endNanos the earliest time at which it may expire; [Long#MAX_VALUE] for never
+    /// @param endNanos the earliest time at which the key may expire; [Long#MAX_VALUE] for never
     private record Entry(String holder, long count, long endNanos) {}
 
     private final HistoryRecorder history;
@@ -61,12 +63,12 @@ final class RedisCheck {
         calls.put(action.id(), call);
     }
 
-    /// A member has read the key `lock` from its own state.
+    /// Records the result of a member's read of the key `lock` from its local state.
     void read(RedisResult result) {
         reads.computeIfAbsent(result.revision(), _ -> new ArrayList<>()).addAll(result.replies());
     }
 
-    /// Returns the number of facts that it has checked.
+    /// Checks the whole run, and returns the number of assertions made.
     long check() {
         var keys = new KeyspaceReplay();
         history.history().forEach((revision, events) -> {
@@ -119,7 +121,7 @@ final class RedisCheck {
     private void checkUnexecuted(RedisAction action) {
         RedisResult result = resultOf(action);
         require(result == null || !result.isExecuted(), () -> action + " has a reply, but is not in the history");
-        // An abort is wrong if the key has never changed again.
+        // A transaction may be aborted only if its key changed after the watched revision.
         require(
                 result == null || changedRevisions.getOrDefault(action.key(), 0L) > action.number(),
                 () -> action + " is aborted without a change");

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Clients that compete for two locks, draw ids, and change a key on the condition that it is
-/// unchanged.
+/// Simulates clients that compete for two locks, increment a counter, and update a key under
+/// `WATCH`.
 final class RedisWorkload implements Workload {
     private static final long THINK_NANOS = 150_000_000L;
     private static final int FIRST_CLIENT = 1_001;
@@ -56,8 +56,8 @@ final class RedisWorkload implements Workload {
         return feature.equals("redis") && context.conditions().redisClients() == 0;
     }
 
-    /// Without these clients the keyspace may have the requests of others, which the check does not
-    /// know.
+    /// Checks the run, unless it has no Redis clients. The keyspace may then contain requests from
+    /// other workloads, which the check does not know.
     @Override
     public long check() {
         return context.conditions().redisClients() == 0 ? 0 : check.check();
@@ -92,7 +92,7 @@ final class RedisWorkload implements Workload {
         });
     }
 
-    /// Reads as the protocol does, without the log.
+    /// Reads the key `lock` from a member's state without the log, as the protocol does.
     private void read(Member member) {
         var get = RedisOperation.Execute.of(0, RedisAction.words("get", "lock"), RedisRights.ALL);
         long nowMillis = member.clusterClock().millis();

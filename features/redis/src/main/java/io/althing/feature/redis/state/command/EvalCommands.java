@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/// `EVAL`, `EVALSHA` and `SCRIPT`. Scripts are replicated, so a client needs to load one only once.
+/// Implements `EVAL`, `EVALSHA` and `SCRIPT`. Scripts are replicated, so a client needs to load a
+/// script only once.
 final class EvalCommands {
     @Limit(of = "stored Lua scripts", beyond = "the oldest is forgotten, and its clients load it again")
     private static final int SCRIPTS_MAX = 1_000;
@@ -36,17 +37,19 @@ final class EvalCommands {
     private static final int COMPILE_STEPS_PER_BYTE = 5;
     private static final int STORED_STEPS_PER_BYTE = 2;
 
-    /// Larger scripts are compiled for each run.
+    /// The largest source whose compiled form is cached. Larger scripts are compiled for each run.
     private static final int KEPT_SOURCE_BYTES_MAX = 4 << 10;
 
-    /// A compiled script can take 50 times the memory of its source.
+    /// The limit for the total size of the cached sources. It is small because a compiled script
+    /// can take 50 times the memory of its source.
     private static final int ALL_KEPT_SOURCE_BYTES_MAX = 256 << 10;
 
-    /// By source, the least recently used first. No result depends on it, and a client can empty
-    /// it, so each run is charged for a compilation. Guarded by itself.
+    /// The cache of compiled scripts by source, least recently used first. Results must not depend
+    /// on this cache, and a client can evict its entries, so every run is charged for a
+    /// compilation. Guarded by its own lock.
     private static final LinkedHashMap<Bytes, LuaScript> COMPILED = new LinkedHashMap<>(SCRIPTS_MAX, 1, true);
 
-    /// Of all sources in [#COMPILED], which guards it.
+    /// The total size of the sources in [#COMPILED]. Guarded by the lock of that map.
     private static int keptSourceBytes;
 
     private EvalCommands() {}
@@ -94,7 +97,7 @@ final class EvalCommands {
         }
     }
 
-    /// Compiles a script, and stores it unless it is stored.
+    /// Compiles a script, and stores it if it is not stored yet.
     private static LuaScript load(RedisExecution run, String sha, Bytes source) {
         RedisTables.Script stored = SCRIPTS.get(run.keys(), sha);
         if (stored != null && !stored.source().equals(source)) {
@@ -160,7 +163,7 @@ final class EvalCommands {
                     new Calls(run, isReadOnly || script.isReadOnly(), new AtomicInteger()));
         } catch (LuaException e) {
             if (e.isLimit()) {
-                // No script expects to be stopped half-way, so its writes are taken back.
+                // Refuse the whole operation, which undoes its writes. No script expects to be stopped halfway.
                 throw Refusal.Kind.RESOURCE_EXHAUSTED.because(
                         String.valueOf(e.getMessage()).replaceFirst("^ERR ", ""));
             }
@@ -179,7 +182,8 @@ final class EvalCommands {
         return compile(run, script.source(), true);
     }
 
-    /// What `redis.call` reaches.
+    /// Connects a running script to the state machine: executes its `redis.call` commands, and
+    /// charges its steps.
     private record Calls(RedisExecution run, boolean isReadOnly, AtomicInteger count) implements LuaScript.Host {
         @Override
         public RedisReply call(List<Bytes> arguments) {

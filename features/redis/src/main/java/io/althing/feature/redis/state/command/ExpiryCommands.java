@@ -43,7 +43,7 @@ final class ExpiryCommands {
                 bulk(RedisNumbers.bytesOf(millis % MILLIS_PER_SECOND * 1_000)));
     }
 
-    /// As [#deadline], for commands that refuse a time of zero or less.
+    /// Returns the same as [#deadline], but rejects a time of zero or less.
     static long positiveDeadline(RedisExecution run, RedisWords words, int position, String unit) {
         if (words.integer(position) <= 0) {
             throw invalid(words);
@@ -51,9 +51,10 @@ final class ExpiryCommands {
         return deadline(run, words, position, unit);
     }
 
-    /// Returns the cluster's time that an argument names.
+    /// Parses an expiry argument into an absolute cluster time in milliseconds.
     ///
-    /// @param unit the option of `SET` that has this meaning
+    /// @param unit the meaning of the argument, named like the options of `SET`: `ex`, `px`, `exat`
+    ///     or `pxat`
     private static long deadline(RedisExecution run, RedisWords words, int position, String unit) {
         try {
             long millis = Math.multiplyExact(words.integer(position), unit.startsWith("ex") ? MILLIS_PER_SECOND : 1);

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Hashes. Their fields are listed in the order of their bytes.
+/// The commands for hashes. The fields of a hash are listed in the byte order of their names.
 final class HashCommands {
     private HashCommands() {}
 
@@ -101,7 +101,7 @@ final class HashCommands {
         return OK;
     }
 
-    /// Returns the number of new fields.
+    /// Sets the fields that the command lists, and returns how many of them are new.
     private static int set(RedisExecution run, RedisWords words) {
         if (words.size() % 2 != 0) {
             throw CommandException.arity(words.name());
@@ -153,7 +153,7 @@ final class HashCommands {
         return bulk(sum);
     }
 
-    /// Deletes the fields or the members that are named from position 2 on.
+    /// Deletes the hash fields or sorted-set members that the command names after its key.
     static RedisReply deleteParts(RedisExecution run, RedisWords words, RedisValue.Type type, Table<Part, ?> table) {
         RedisKey key = run.key(words);
         RedisValue value = run.findOrNew(key, type);

@@ -1,10 +1,11 @@
 package io.althing.feature.redis.state.command;
 
-/// The elements between two indexes, which count from the end if they are negative.
+/// A range of consecutive elements of a list, a sorted set or a string.
 ///
-/// @param offset of the first one, from 0
+/// @param offset the index of the first element, starting at 0
 record IndexWindow(int offset, int count) {
-    /// @param stop inclusive
+    /// Resolves a Redis index range against the number of elements. Both indexes are inclusive, and
+    /// negative indexes count from the end.
     static IndexWindow of(long start, long stop, int size) {
         long first = Math.max(0, start < 0 ? start + size : start);
         long last = Math.min(size - 1, stop < 0 ? stop + size : stop);

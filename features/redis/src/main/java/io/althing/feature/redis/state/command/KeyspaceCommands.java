@@ -28,8 +28,8 @@ import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The commands for keys of any type, for whole databases, and others that scripts and transactions
-/// may use.
+/// The commands for keys of any type and for whole databases, and other commands that scripts and
+/// transactions may use, such as `PUBLISH` and `PING`.
 final class KeyspaceCommands {
     @Limit(of = "keys that one SCAN examines", beyond = "its cursor continues")
     private static final int SCAN_COUNT_MAX = 10_000;
@@ -72,7 +72,8 @@ final class KeyspaceCommands {
         return OK;
     }
 
-    /// No member knows the subscribers of the others, so the state machine reports none.
+    /// Publishes a message. The reply is always 0 receivers, because the state machine does not
+    /// know the subscribers, who are connected to individual members.
     private static RedisReply publish(RedisExecution run, RedisWords words) {
         if (!run.rights.allows(RedisRights.CHANNELS, words.get(1), true)) {
             throw RedisExecution.denied("a channel", "WRITE", RedisRights.CHANNELS + "NAME");
@@ -81,7 +82,7 @@ final class KeyspaceCommands {
         return integer(0);
     }
 
-    /// Returns whether the key has existed.
+    /// Deletes a key, and returns whether it existed.
     static boolean delete(RedisExecution run, RedisKey key) {
         RedisValue value = run.database.find(key);
         if (value != null) {
@@ -109,9 +110,10 @@ final class KeyspaceCommands {
                         : "none");
     }
 
-    /// `ALTHING.REVISION key [holder]`: the revision of the key's last change. With a holder, only
-    /// while the string equals it, or the hash has it as a field: a client that has lost its lock
-    /// must not get its successor's token.
+    /// Implements `ALTHING.REVISION key [holder]`, which returns the revision of the key's last
+    /// change for use as a fencing token. If a holder is given, the reply is null unless the string
+    /// equals the holder or the hash has it as a field. A client that has lost its lock must not
+    /// get its successor's token.
     private static RedisReply revision(RedisExecution run, RedisWords words) {
         if (words.size() > 3) {
             throw CommandException.arity(words.name());
@@ -185,7 +187,8 @@ final class KeyspaceCommands {
         var options = ScanOptions.of(words, 2, true);
         int index = run.database.index();
         var rest = KEYS.where(index).from(index, cursor);
-        // A cursor is the hash of a name. So a user who may not read all names gets few cursors, and rough ones.
+        // A cursor is the hash of a name, which leaks information. So a user who may not read all keys gets only
+        // few, coarse cursors.
         boolean seesAll = run.rights.allowsAllKeys(false);
         List<RedisKey> found = list(run, rest, seesAll ? Math.min(options.count(), SCAN_COUNT_MAX) : SCAN_COUNT_MAX);
         int next = 0;
@@ -197,7 +200,8 @@ final class KeyspaceCommands {
         return array(bulk(RedisNumbers.bytesOf(next)), namesOf(run, found, options));
     }
 
-    /// Charges each name before the next one is copied. A table charges only the search for it.
+    /// Returns up to `limit` keys, and charges the budget for each name before the next is copied.
+    /// The table itself charges only for the search.
     private static List<RedisKey> list(RedisExecution run, Slice<RedisKey, RedisValue> keys, long limit) {
         var found = new ArrayList<RedisKey>();
         keys.scan(run.keys()).limit(limit).forEach(row -> {

@@ -25,7 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One list, whose elements have consecutive positions, and the commands for lists.
+/// The commands for lists. An instance works on one list, whose elements are stored at consecutive
+/// positions starting at `head`.
 final class ListCommands {
     private final RedisExecution run;
     private final RedisWords words;
@@ -74,7 +75,7 @@ final class ListCommands {
         ITEMS.put(run.workspace(), new Position(key, head + offset), new Content(element));
     }
 
-    /// Deletes all other elements, and records the change.
+    /// Keeps `count` elements from `offset` on, deletes all others, and records the change.
     private void keep(int offset, int count) {
         ITEMS.where(key).before(key, head + offset).delete(run.workspace(), Integer.MAX_VALUE);
         ITEMS.where(key).from(key, head + offset + count).delete(run.workspace(), Integer.MAX_VALUE);
@@ -86,7 +87,8 @@ final class ListCommands {
         run.database.changed(key, (value == null ? run.findOrNew(key, LIST) : value).withHead(head));
     }
 
-    /// Returns the offset that position 2 names; -1 if the list has no such element.
+    /// Resolves the index argument of the command to an offset in the list. Returns -1 if it is out
+    /// of range.
     private int offset() {
         long index = words.integer(2);
         return index < -size || index >= size ? -1 : (int) (index < 0 ? index + size : index);
@@ -156,7 +158,8 @@ final class ListCommands {
         return hasCount ? array(taken.stream().map(RedisReplies::bulk)) : bulk(taken.getFirst());
     }
 
-    /// Pops from the first list that exists. It never waits, as in Redis' transactions.
+    /// Implements `BLPOP` and `BRPOP` by popping from the first list that exists. It never blocks,
+    /// just as these commands do not block inside a Redis transaction.
     private static RedisReply popFirst(RedisExecution run, RedisWords words, String command) {
         words.timeoutMillis();
         for (Bytes name : words.words().subList(1, words.size() - 1)) {

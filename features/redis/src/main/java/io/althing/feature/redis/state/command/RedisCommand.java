@@ -5,22 +5,23 @@ import io.althing.store.data.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A command that the state machine executes.
+/// The definition of a command that the state machine executes.
 ///
-/// @param arity the number of words with the name; if negative, the least number
-/// @param lastKey the position of the last key; 0 if there is none, -1 for the last word, -2 for
-///     the one before it. The first is at 1
-/// @param keyStep the distance between keys
+/// @param arity the number of words, including the name. A negative value is a minimum: -3 means at
+///     least 3 words
+/// @param lastKey the position of the last key: 0 if there are no keys, -1 for the last word, -2
+///     for the word before it. The first key is at position 1
+/// @param keyStep the distance between the positions of two keys
 public record RedisCommand(String name, int arity, Effect effect, int lastKey, int keyStep, Handler handler) {
     public enum Effect {
-        /// Any member can serve it from its own state.
+        /// The command only reads, so a member can serve it without the log.
         READ,
-        /// It changes nothing, but needs the time of a log entry.
+        /// The command changes nothing, but needs the timestamp of a log entry.
         TIMED_READ,
         WRITE,
-        /// It only frees space, so it is allowed while the store is full.
+        /// The command only frees space, so it is allowed while the store is full.
         REMOVE,
-        /// It loads or runs a script.
+        /// The command loads or runs a script.
         SCRIPT;
 
         public boolean isWrite() {
@@ -29,7 +30,10 @@ public record RedisCommand(String name, int arity, Effect effect, int lastKey, i
     }
 
     public interface Handler {
-        /// @throws CommandException before it has changed anything
+        /// Executes the command and returns its reply.
+        ///
+        /// @throws CommandException for an error reply. It must be thrown before anything is
+        ///     changed
         RedisReply run(RedisExecution execution, RedisWords words);
     }
 

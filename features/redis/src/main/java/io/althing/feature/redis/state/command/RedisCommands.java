@@ -30,7 +30,7 @@ public final class RedisCommands {
 
     private RedisCommands() {}
 
-    /// @param name in lower case
+    /// Returns the command with this lower-case name, or null if there is none.
     public static @Nullable RedisCommand find(String name) {
         return BY_NAME.get(name);
     }
@@ -39,6 +39,8 @@ public final class RedisCommands {
         return List.copyOf(BY_NAME.values());
     }
 
+    /// Returns the definition of the command that the words name.
+    ///
     /// @throws CommandException if the command is unknown, or has a wrong number of arguments
     public static RedisCommand of(RedisWords words) {
         RedisCommand command = find(words.name());

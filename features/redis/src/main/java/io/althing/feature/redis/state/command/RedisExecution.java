@@ -12,7 +12,7 @@ import io.althing.store.module.Workspace;
 import java.util.List;
 import java.util.function.Function;
 
-/// Runs the commands of one operation or one read for one caller. For one thread.
+/// Runs the commands of one operation or one read, with the rights of one caller. Not thread-safe.
 public final class RedisExecution {
     private static final int COMMAND_STEPS = 50;
     private static final int BYTES_PER_STEP = 256;
@@ -26,7 +26,7 @@ public final class RedisExecution {
         this.rights = rights;
     }
 
-    /// Returns the reply, which can be an error.
+    /// Runs one command, and returns its reply, which may be an error reply.
     public RedisReply run(RedisWords words) {
         try {
             long bytes = 0;
@@ -42,8 +42,10 @@ public final class RedisExecution {
         }
     }
 
-    /// Requires READ on the keys of a command, and WRITE too if it changes them: nearly each reply
-    /// tells something of a value. The error names the key, so the command must be the client's own.
+    /// Requires READ permission for the keys of a command, and also WRITE permission if it changes
+    /// them. Writes need READ because nearly every reply reveals something about a value. The error
+    /// names the key, so use this only for commands that the client itself has sent, not for those
+    /// of scripts.
     public static void requireKeys(RedisRights rights, RedisCommand command, RedisWords words) {
         requireKeys(rights, command, words, key -> new RedisWords(List.of(key)).quoted(0));
     }
@@ -59,8 +61,8 @@ public final class RedisExecution {
         }
     }
 
-    /// Returns the error for a missing permission. It must not name a key that a script may
-    /// have read.
+    /// Returns the error for a missing permission. Do not pass the name of a key that a script has
+    /// chosen, because that name could reveal data.
     public static CommandException denied(String what, String access, String key) {
         return new CommandException(
                 "NOPERM No permissions to access " + what + ": a role of the user needs " + access + " on " + key);
@@ -84,19 +86,21 @@ public final class RedisExecution {
         return database.workspace();
     }
 
-    /// Returns the key at position 1.
+    /// Returns the key that is the first argument of the command.
     RedisKey key(RedisWords words) {
         return database.key(words.get(1));
     }
 
-    /// Returns the key at position 1, after it has checked its type and its expiry.
+    /// Returns the key that is the first argument of the command. Also checks its type, and removes
+    /// it if it has expired.
     RedisKey key(RedisWords words, RedisValue.Type type) {
         RedisKey key = key(words);
         database.find(key, type);
         return key;
     }
 
-    /// Returns the value of a key, or an empty one that is not stored yet.
+    /// Returns the value of a key. If the key does not exist, returns an empty value that is not
+    /// stored yet.
     RedisValue findOrNew(RedisKey key, RedisValue.Type type) {
         return database.find(key, type) instanceof RedisValue found
                 ? found

@@ -10,7 +10,10 @@ public final class RedisGlob {
 
     private RedisGlob() {}
 
-    /// @param steps is charged for the work, which is at most the product of both lengths
+    /// Returns whether a name matches a pattern.
+    ///
+    /// @param steps receives the amount of work done, which is at most proportional to the product
+    ///     of both lengths
     public static boolean matches(Bytes pattern, Bytes name, LongConsumer steps) {
         byte[] glob = pattern.array();
         byte[] text = name.array();
@@ -47,8 +50,8 @@ public final class RedisGlob {
         return at == glob.length;
     }
 
-    /// Returns the position after the element that begins at a position; negated if it does not
-    /// match.
+    /// Matches one byte against the pattern element at `start`. Returns the position after that
+    /// element, negated if the byte does not match.
     private static int afterElement(byte[] glob, int start, byte actual) {
         if (glob[start] != '[') {
             int at = glob[start] == '\\' && start + 1 < glob.length ? start + 1 : start;

@@ -8,7 +8,7 @@ import java.math.RoundingMode;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and adds numbers as Redis does.
+/// Parses and adds numbers in the same way as Redis.
 public final class RedisNumbers {
     static final String NOT_A_FLOAT = "ERR value is not a valid float";
 
@@ -17,7 +17,7 @@ public final class RedisNumbers {
     private static final int INTEGER_LENGTH_MAX = 20;
     private static final int FLOAT_LENGTH_MAX = 400;
 
-    /// Of C's `long double` on x86, with which Redis increments floats.
+    /// The mantissa size of C's `long double` on x86, the type in which Redis increments floats.
     private static final int MANTISSA_BITS = 64;
 
     private static final int PRINTED_DECIMALS = 17;
@@ -25,19 +25,20 @@ public final class RedisNumbers {
 
     private RedisNumbers() {}
 
-    /// Returns null unless the text is an integer exactly as Redis prints it.
+    /// Parses an integer. Returns null unless the text is exactly what Redis would print for that
+    /// integer.
     public static @Nullable Long integerOf(Bytes text) {
         if (text.isEmpty() || text.length() > INTEGER_LENGTH_MAX) {
             return null;
         }
-        // Not Long.parseLong: the stack trace of its exception takes as long as a thousand steps in a script.
+        // Avoid Long.parseLong, because the stack trace of its exception costs as much as a thousand script steps.
         byte[] digits = text.array();
         long sign = digits[0] == '-' ? -1 : 1;
         long value = 0;
         for (int i = sign < 0 ? 1 : 0; i < digits.length; i++) {
             value = value * 10 + sign * (digits[i] - '0');
         }
-        // Other characters, and an overflow, give a number with another text.
+        // A non-digit or an overflow yields a number whose text differs from the input.
         return bytesOf(value).equals(text) ? value : null;
     }
 
@@ -53,7 +54,7 @@ public final class RedisNumbers {
         }
     }
 
-    /// Returns NaN unless the text is a number.
+    /// Parses a floating-point number, or returns NaN if the text is not a number.
     static double realOf(String text) {
         if (INFINITY.matcher(text).matches()) {
             return text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
@@ -75,7 +76,7 @@ public final class RedisNumbers {
         return Bytes.utf8(sum.stripTrailingZeros().toPlainString());
     }
 
-    /// Returns about how many digits the exact value of a number has.
+    /// Estimates how many digits the exact value of a number has.
     private static long digitsOf(String text) {
         double value = realOf(text);
         return (long) text.length() + (value == 0 ? 0 : Math.abs(Math.getExponent(value)));
@@ -85,7 +86,7 @@ public final class RedisNumbers {
         return realOf(text) == 0 ? BigDecimal.ZERO : rounded(new BigDecimal(text));
     }
 
-    /// Returns the nearest number with a binary mantissa of [#MANTISSA_BITS].
+    /// Rounds to the nearest number whose binary mantissa has [#MANTISSA_BITS] bits.
     private static BigDecimal rounded(BigDecimal value) {
         if (value.signum() == 0) {
             return value;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Short ways to make replies.
+/// Factory methods for [RedisReply] values.
 public final class RedisReplies {
     public static final RedisReply OK = RedisReply.OK;
     public static final RedisReply NULL = RedisReply.NULL;
@@ -27,7 +27,7 @@ public final class RedisReplies {
         return value == null ? NULL : new RedisReply.Bulk(value);
     }
 
-    /// @param value has one character for each byte
+    /// Returns a bulk reply for a string in which each character stands for one byte.
     public static RedisReply text(String value) {
         return bulk(Bytes.wrap(value.getBytes(StandardCharsets.ISO_8859_1)));
     }
@@ -40,7 +40,7 @@ public final class RedisReplies {
         return new RedisReply.Array(elements.toList());
     }
 
-    /// @param keysAndValues in turn
+    /// Returns a map reply from alternating keys and values.
     public static RedisReply map(Stream<RedisReply> keysAndValues) {
         return new RedisReply.MapOf(keysAndValues.toList());
     }

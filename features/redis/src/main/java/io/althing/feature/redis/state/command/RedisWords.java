@@ -9,10 +9,12 @@ import java.util.Locale;
 
 /// A command as a client has sent it: its name at position 0, and then its arguments.
 public record RedisWords(List<Bytes> words) {
-    /// No name or option is longer, and errors quote no more.
+    /// The maximum number of bytes of a word that an error quotes. No command name or option is
+    /// longer.
     private static final int QUOTED_MAX = 128;
 
-    /// What the users of a cache or a queue send first. Their error says why the command is unknown.
+    /// Unsupported commands that users of Redis as a cache or a queue typically send first. The
+    /// error for them explains why they are not supported.
     private static final List<String> OF_OTHER_USES = List.of(
             "sadd srem smembers sismember scard xadd xread xreadgroup xgroup pfadd setbit getbit geoadd save bgsave"
                     .split(" ", -1));
@@ -21,7 +23,9 @@ public record RedisWords(List<Bytes> words) {
         return words.size();
     }
 
-    /// @throws CommandException if the command ends before this position
+    /// Returns the word at a position.
+    ///
+    /// @throws CommandException if the command has no word at this position
     public Bytes get(int position) {
         if (position >= words.size()) {
             throw CommandException.syntax();
@@ -33,18 +37,18 @@ public record RedisWords(List<Bytes> words) {
         return words.subList(position, words.size());
     }
 
-    /// Returns a word with one character for each byte.
+    /// Returns a word as a string with one character for each byte.
     public String text(int position) {
         return new String(get(position).array(), StandardCharsets.ISO_8859_1);
     }
 
-    /// Returns the beginning of a word, for an error.
+    /// Returns at most the first 128 bytes of a word, for quoting in an error.
     public String quoted(int position) {
         Bytes word = get(position);
         return new String(word.array(), 0, Math.min(word.length(), QUOTED_MAX), StandardCharsets.ISO_8859_1);
     }
 
-    /// Returns a name or an option in lower case.
+    /// Returns a word in lower case, for comparison with command names and options.
     public String option(int position) {
         return quoted(position).toLowerCase(Locale.ROOT);
     }
@@ -57,7 +61,9 @@ public record RedisWords(List<Bytes> words) {
         return integer(position, Long.MIN_VALUE, "ERR value is not an integer or out of range");
     }
 
-    /// @param error for a word that is no integer, or less than `min`
+    /// Parses a word as an integer.
+    ///
+    /// @param error the error text if the word is not an integer, or is less than `min`
     public long integer(int position, long min, String error) {
         Long value = RedisNumbers.integerOf(get(position));
         if (value == null || value < min) {
@@ -78,7 +84,8 @@ public record RedisWords(List<Bytes> words) {
         return value;
     }
 
-    /// Returns the last word of a blocking command, which is in seconds; 0 for no limit.
+    /// Parses the timeout of a blocking command, which is its last word and is given in seconds.
+    /// Returns milliseconds, where 0 means no timeout.
     public long timeoutMillis() {
         double millis = Math.ceil(RedisNumbers.realOf(text(size() - 1)) * 1_000);
         if (Double.isNaN(millis)) {
@@ -89,7 +96,7 @@ public record RedisWords(List<Bytes> words) {
         return (long) millis;
     }
 
-    /// Returns the number of a database.
+    /// Parses a word as a database number, and checks its range.
     public int database(int position) {
         long index = integer(position);
         if (index < 0 || index >= RedisDatabase.COUNT) {
@@ -98,12 +105,15 @@ public record RedisWords(List<Bytes> words) {
         return (int) index;
     }
 
-    /// @param arity the number of words; if negative, the least number
+    /// Returns whether the command has the right number of words.
+    ///
+    /// @param arity the number of words. A negative value is a minimum: -3 means at least 3 words
     public boolean fits(int arity) {
         return arity < 0 ? size() >= -arity : size() == arity;
     }
 
-    /// Requires a number of words for the subcommand at position 1.
+    /// Checks the number of words of a subcommand, such as `SCRIPT LOAD`, and throws Redis' arity
+    /// error if it is wrong.
     public void requireForSubcommand(int arity) {
         if (!fits(arity)) {
             throw CommandException.arity(name() + "|" + option(1));
@@ -123,7 +133,10 @@ public record RedisWords(List<Bytes> words) {
                         : ""));
     }
 
-    /// @param known the subcommands, for a client that follows the advice of Redis' error
+    /// Returns the error for an unknown subcommand. Like Redis' error, it suggests the subcommand
+    /// `HELP`.
+    ///
+    /// @param known the supported subcommands, which are listed if the client then sends `HELP`
     public CommandException unknownSubcommand(String known) {
         if (option(1).equals("help")) {
             return new CommandException("ERR unknown subcommand '" + quoted(1) + "'. Althing serves " + known + ".");

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /// The options of `SCAN`, `HSCAN` and `ZSCAN`.
 ///
-/// @param type empty for all
+/// @param type the type of the keys to return; empty for all types
 record ScanOptions(Bytes pattern, long count, String type) {
     private static final int DEFAULT_COUNT = 10;
 
@@ -42,9 +42,9 @@ record ScanOptions(Bytes pattern, long count, String type) {
         return RedisGlob.matches(pattern, name, run::step);
     }
 
-    /// Returns all matching elements of a key in one page, as Redis does for a small one.
+    /// Returns all matching elements of a key in a single page, as Redis does for small keys.
     ///
-    /// @param valueOf returns what follows the name of an element in the reply
+    /// @param valueOf returns the value that follows the name of an element in the reply
     static <V> RedisReply scanElements(
             RedisExecution run,
             RedisWords words,

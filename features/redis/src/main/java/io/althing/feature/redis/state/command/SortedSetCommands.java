@@ -124,7 +124,9 @@ final class SortedSetCommands {
         return options.contains("incr") ? result : integer(options.contains("ch") ? changed : added);
     }
 
-    /// @param arguments the number of scores and members
+    /// Validates the options of `ZADD`.
+    ///
+    /// @param arguments the number of words after the options, which are scores and members
     private static void check(Set<String> options, int arguments) {
         if (arguments == 0 || arguments % 2 != 0) {
             throw CommandException.syntax();
@@ -140,12 +142,12 @@ final class SortedSetCommands {
         }
     }
 
-    /// Returns the new score of a member; null if the options leave the member alone.
+    /// Returns the new score of a member, or null if the options prevent the update.
     private static @Nullable Score next(Set<String> options, @Nullable Score old, double given) {
         if (options.contains(old == null ? "xx" : "nx")) {
             return null;
         }
-        // The sum with zero turns -0 into 0.
+        // Adding zero turns -0 into 0.
         double score = given + (old != null && options.contains("incr") ? old.value() : 0.0);
         if (Double.isNaN(score)) {
             throw new CommandException("ERR resulting score is not a number (NaN)");

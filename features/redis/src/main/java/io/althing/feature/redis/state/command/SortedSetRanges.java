@@ -107,7 +107,8 @@ final class SortedSetRanges {
         return Ranked.orderOf(score);
     }
 
-    /// @param offset from the end if the order is reversed
+    /// Returns up to `limit` members after skipping `offset` members. If the order is reversed, the
+    /// offset counts from the end.
     private static List<Ranked> window(
             RedisExecution run, Slice<Ranked, Empty> members, long offset, long limit, boolean isReversed) {
         int size = members.count(run.keys());

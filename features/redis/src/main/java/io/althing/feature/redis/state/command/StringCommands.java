@@ -21,7 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Strings and counters.
+/// The commands for strings and counters.
 final class StringCommands {
     private StringCommands() {}
 
@@ -94,13 +94,14 @@ final class StringCommands {
             return option;
         }
 
-        /// Returns 0 without a time.
+        /// Returns the expiry time that the options specify, or 0 if they specify none.
         long deadline(RedisExecution run, RedisWords words) {
             return expiryPosition == 0 ? 0 : ExpiryCommands.positiveDeadline(run, words, expiryPosition, expiry);
         }
     }
 
-    /// Unlike in a list, an end before the first byte counts as that byte.
+    /// Implements `GETRANGE`. Unlike for lists, an end index before the first byte is treated as
+    /// the first byte.
     private static RedisReply range(RedisExecution run, RedisWords words) {
         long start = words.integer(2);
         long end = words.integer(3);
@@ -144,7 +145,7 @@ final class StringCommands {
         if (old != null && old.type() != STRING) {
             run.database.remove(key, old);
         } else if (old != null && old.text().equals(text)) {
-            // This is how some libraries renew a lock, which keeps its age.
+            // Some libraries renew a lock by setting the same value again, so keep the creation time.
             run.database.put(key, old.withExpiry(expiresAtMillis));
             return;
         }

@@ -1,4 +1,4 @@
-/// What each of Redis' commands does, with Redis' replies and errors.
+/// Implements the Redis commands, with the same replies and error texts as Redis.
 @NullMarked
 package io.althing.feature.redis.state.command;
 

@@ -7,7 +7,7 @@ import io.althing.feature.redis.state.reply.RedisReply;
 public final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /// @param text begins with the code, such as `ERR`
+    /// @param text the error text, which starts with a code such as `ERR`
     public CommandException(String text) {
         super(text, null, false, false);
     }

@@ -13,8 +13,9 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import org.jspecify.annotations.Nullable;
 
-/// The keys as one operation or one read sees them. An operation removes each expired key that it
-/// meets, so once any client has seen that a key is gone, it is gone for all. For one thread.
+/// The view of the Redis keys for one operation or one read. An operation removes each expired key
+/// that it encounters, so once any client has seen that a key is gone, it is gone for all clients.
+/// Not thread-safe.
 public final class RedisDatabase {
     @Limit(of = "databases of Redis")
     public static final int COUNT = 16;
@@ -25,22 +26,25 @@ public final class RedisDatabase {
     @Limit(of = "Redis string", unit = Limit.Unit.BYTES)
     public static final int STRING_BYTES_MAX = 1 << 20;
 
-    /// One operation must be able to delete all of them.
+    /// The maximum number of elements in one key. One operation must be able to delete them all.
     @Limit(of = "elements of a hash, list or sorted set")
     public static final int ELEMENTS_MAX = 50_000;
 
-    /// The row of an element has its own name and that of its key, and a deletion copies both.
+    /// Limits the work of deleting a key. The row of each element contains both its own name and
+    /// the key's name, and a deletion copies both.
     @Limit(
             of = "elements of a Redis key, times the length of its name and that of a new field or member",
             unit = Limit.Unit.BYTES)
     private static final int ELEMENT_NAME_BYTES_MAX = 8 << 20;
 
-    /// The cluster's time at a follower can differ from the leader's, though by less than this.
+    /// An upper bound for the difference between a follower's and the leader's cluster time. A read
+    /// of a key that expires within this margin goes through the log.
     private static final long TIME_MARGIN_MILLIS = 1_000;
 
     private static final int REMOVAL_GROUPS = 1 << 14;
 
-    /// Ends a read whose result depends on the exact time. Only the log has that.
+    /// Aborts a read that must go through the log, because it has to write or depends on the exact
+    /// time.
     public static final class NeedsLog extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -66,6 +70,8 @@ public final class RedisDatabase {
         return new RedisDatabase(keys, keys, keys.timeMillis(), index);
     }
 
+    /// Returns a read-only view, for reads that bypass the log.
+    ///
     /// @param nowMillis the cluster's time as this member knows it
     public static RedisDatabase forRead(KeyspaceView keys, long nowMillis, int index) {
         return new RedisDatabase(keys, null, nowMillis + TIME_MARGIN_MILLIS, index);
@@ -75,7 +81,9 @@ public final class RedisDatabase {
         return keys;
     }
 
-    /// @throws NeedsLog in a read
+    /// Returns the workspace for writing.
+    ///
+    /// @throws NeedsLog if this view is read-only
     public Workspace workspace() {
         if (workspace == null) {
             throw new NeedsLog();
@@ -105,6 +113,8 @@ public final class RedisDatabase {
         return value;
     }
 
+    /// Returns the value of a key, or null if it does not exist or has expired.
+    ///
     /// @throws CommandException if the key has another type
     public @Nullable RedisValue find(RedisKey key, RedisValue.Type type) {
         RedisValue value = find(key);
@@ -120,7 +130,7 @@ public final class RedisDatabase {
         KEYS.put(workspace(), key, value);
     }
 
-    /// Records that the elements of a key have changed. A key without elements does not exist.
+    /// Records that the elements of a key have changed. Removes the key if it has no elements left.
     public void changed(RedisKey key, RedisValue value) {
         int size = RedisTables.elementsOf(key, value.type()).count(keys);
         requireAtMost(size, ELEMENTS_MAX, "elements in a key");
@@ -132,7 +142,8 @@ public final class RedisDatabase {
         }
     }
 
-    /// Refuses the operation if a key has too many elements for one with so long a name.
+    /// Refuses the operation if the names of the key and of a new element are too long for the
+    /// key's number of elements.
     public void requireSpaceFor(RedisTables.Part part, RedisValue.Type type) {
         long nameBytes = (long) part.key().name().length() + part.name().length();
         if (nameBytes * ELEMENTS_MAX > ELEMENT_NAME_BYTES_MAX) {
@@ -156,8 +167,8 @@ public final class RedisDatabase {
         return (key.bucket() + key.database()) % REMOVAL_GROUPS;
     }
 
-    /// Returns the revision of the last change of a key. For a key that does not exist it can be
-    /// later than that.
+    /// Returns the revision of the last change of a key. For a key that does not exist, the result
+    /// can be later than its deletion, because deletions are recorded for groups of keys.
     public long revisionOf(RedisKey key) {
         Row<?, ?> row = find(key) == null ? REMOVALS.row(keys, groupOf(key)) : KEYS.row(keys, key);
         return row == null ? 0 : row.modRevision();
@@ -172,16 +183,16 @@ public final class RedisDatabase {
         MESSAGES.put(workspace(), messages++, new RedisTables.Published(channel, payload));
     }
 
-    /// Returns the milliseconds until a key expires, without a jump of the clocks that is still
-    /// held back.
+    /// Returns the milliseconds until a key expires. If the cluster is still holding back a jump of
+    /// the clocks, that jump is not included.
     public long remainingMillis(RedisValue value) {
         EntryTime time = workspace().time();
         boolean includesStep = value.expiresAtMillis() >= time.stepAtMillis() + time.stepMillis();
         return value.expiresAtMillis() - (includesStep ? time.calendarMillis() : time.millis());
     }
 
-    /// Refuses the whole operation beyond a limit that Redis does not have, because no script
-    /// expects such an error.
+    /// Refuses the whole operation if a limit is exceeded. This is for limits that Redis does not
+    /// have: no script expects such an error, so no partial effect may remain.
     public static void requireAtMost(long actual, long max, String what) {
         if (actual > max) {
             throw Refusal.Kind.OUT_OF_RANGE.because("there can be at most " + max + " " + what

@@ -2,15 +2,15 @@ package io.althing.feature.redis.state.data;
 
 import io.althing.store.data.Bytes;
 
-/// The name of a key in one database.
+/// Identifies a key in one database.
 ///
-/// @param bucket a hash of the name. Keys are ordered by it, so that the cursor of `SCAN` is a
-///     number that any member understands
+/// @param bucket a hash of the name. Keys are sorted by it, so that the cursor of `SCAN` can be a
+///     number that is valid at every member
 public record RedisKey(int database, int bucket, Bytes name) {
     private static final int BUCKET_BITS = 24;
 
     public static RedisKey of(int database, Bytes name) {
-        // FNV-1a. The result is stored, so this never changes.
+        // FNV-1a. The result is stored, so this function must never change.
         int hash = 0x811c9dc5;
         for (byte each : name.array()) {
             hash = (hash ^ Byte.toUnsignedInt(each)) * 0x01000193;

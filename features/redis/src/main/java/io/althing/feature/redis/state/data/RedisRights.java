@@ -13,16 +13,18 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// The keys and channels that a caller may use, as ranges of the keys that roles grant.
+/// The Redis keys and channels that a caller may use, as the ranges of permission keys that the
+/// caller's roles grant.
 ///
-/// A script chooses its keys while it runs, after the store has checked the permissions of its
-/// operation. So an operation carries all of its caller's ranges: the store checks that the caller
-/// still has them, and each command checks that it stays within them.
+/// A script chooses its keys while it runs, which is after the store has checked the permissions of
+/// the operation. So an operation carries all of its caller's ranges. The store checks that the
+/// caller still has these ranges, and each command checks that its keys are within them.
 public record RedisRights(List<Granted> ranges) {
-    /// The key of a Redis key, in any database, is this and its name.
+    /// The prefix of the permission key of a Redis key. The key's name follows it, regardless of
+    /// the database.
     public static final String KEYS = "redis/keys/";
 
-    /// The key of a channel is this and its name.
+    /// The prefix of the permission key of a channel. The channel's name follows it.
     public static final String CHANNELS = "redis/channels/";
 
     private static final KeyRange WHOLE = KeyRange.prefix(Bytes.utf8("redis/"));
@@ -30,10 +32,11 @@ public record RedisRights(List<Granted> ranges) {
 
     public static final RedisRights ALL = new RedisRights(List.of(new Granted(WHOLE.from(), END, true, true)));
 
-    /// @param to exclusive
+    /// A range of permission keys, from `from` (inclusive) to `to` (exclusive), with the access
+    /// that is granted for it.
     public record Granted(Bytes from, Bytes to, boolean isReadable, boolean isWritable) {}
 
-    /// Returns what a caller may use now.
+    /// Returns the current rights of a caller.
     public static RedisRights of(AuthState auth, Caller caller) {
         if (!auth.isEnabled()) {
             return ALL;
@@ -77,7 +80,7 @@ public record RedisRights(List<Granted> ranges) {
         return permissions;
     }
 
-    /// Returns the key that roles grant for a name.
+    /// Returns the permission key for the name of a Redis key or a channel.
     ///
     /// @param kind [#KEYS] or [#CHANNELS]
     public static Bytes keyOf(String kind, Bytes name) {
@@ -86,6 +89,8 @@ public record RedisRights(List<Granted> ranges) {
         return Bytes.wrap(key);
     }
 
+    /// Returns whether these rights allow reading or writing a key or a channel.
+    ///
     /// @param kind [#KEYS] or [#CHANNELS]
     public boolean allows(String kind, Bytes name, boolean isWrite) {
         return equals(ALL) || covers(KeyRange.single(keyOf(kind, name)), isWrite);

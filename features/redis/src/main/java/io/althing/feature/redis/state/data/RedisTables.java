@@ -7,14 +7,14 @@ import io.althing.platform.state.Timer;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
-/// All that the state machine `redis` stores.
+/// Defines all tables of the state machine `redis`, with their key and value types.
 public final class RedisTables {
 
-    /// Commands never see an expired key, so its removal can wait for others that expire at about
-    /// that time.
+    /// Expiry timers are rounded up to a multiple of this period, so that keys are removed in
+    /// batches. The delay is invisible, because commands never see an expired key.
     private static final long REMOVAL_PERIOD_MILLIS = 100;
 
-    /// The year 2191. A key that expires later needs no timer.
+    /// A time in the year 2191. A key that expires later gets no timer.
     private static final long TIMER_MILLIS_MAX = 7_000_000_000_000L;
 
     public record Expiry(long dueMillis, RedisKey key) implements Timer {}
@@ -28,7 +28,9 @@ public final class RedisTables {
 
     public record Score(double value) {}
 
-    /// @param order a number that sorts like the score
+    /// An entry of the index that sorts the members of a sorted set by score.
+    ///
+    /// @param order the score, encoded as a number with the same sort order
     public record Ranked(RedisKey key, long order, Bytes member) {
         public static long orderOf(double score) {
             long bits = Double.doubleToLongBits(score + 0.0);
@@ -42,14 +44,17 @@ public final class RedisTables {
 
     public record Published(Bytes channel, Bytes payload) {}
 
-    /// @param revision at which it was loaded
+    /// A stored Lua script.
+    ///
+    /// @param revision the revision at which the script was loaded
     public record Script(Bytes source, long revision) {}
 
     public record ScriptAge(long revision, String sha) {}
 
     public static final Table<Expiry, Empty> EXPIRIES = Table.ofKeys(2, "expiries", Expiry.class);
 
-    /// Each change of a key puts its row, also a change of an element.
+    /// One row for each key. Every change of a key rewrites this row, even a change of an element,
+    /// so its revision is that of the key's last change.
     public static final Table<RedisKey, RedisValue> KEYS =
             Table.of(1, "keys", RedisKey.class, RedisValue.class).indexedBy(EXPIRIES, RedisTables::expiriesOf);
 
@@ -62,18 +67,19 @@ public final class RedisTables {
     public static final Table<Part, Score> SCORES = Table.of(5, "scores", Part.class, Score.class)
             .indexedBy(RANKS, (part, score) -> List.of(new Ranked(part.key, Ranked.orderOf(score.value), part.name)));
 
-    /// A row for each group of keys, which is put when one of them is deleted. Its revision tells
-    /// `EXEC` whether a watched key that does not exist may have existed in between.
+    /// One row for each group of keys, which is rewritten when a key of the group is deleted. From
+    /// its revision, `EXEC` learns whether a watched key that does not exist may have been created
+    /// and deleted meanwhile.
     public static final Table<Integer, Empty> REMOVALS = Table.ofKeys(7, "removals", Integer.class);
 
-    /// The messages of the last operation that has published any, by their number in it. Members
-    /// follow the changes of this table, so a message arrives with the other changes of its
+    /// The messages of the latest operation that has published any, numbered within that operation.
+    /// Members watch this table, so they see a message together with the other changes of its
     /// operation.
     public static final Table<Integer, Published> MESSAGES = Table.of(8, "messages", Integer.class, Published.class);
 
     public static final Table<ScriptAge, Empty> SCRIPT_AGES = Table.ofKeys(10, "script-ages", ScriptAge.class);
 
-    /// By the SHA-1 of the source.
+    /// The stored scripts, by the SHA-1 of their source.
     public static final Table<String, Script> SCRIPTS = Table.of(9, "scripts", String.class, Script.class)
             .indexedBy(SCRIPT_AGES, (sha, script) -> List.of(new ScriptAge(script.revision, sha)));
 

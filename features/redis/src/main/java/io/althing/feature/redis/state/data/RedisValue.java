@@ -3,13 +3,16 @@ package io.althing.feature.redis.state.data;
 import io.althing.store.data.Bytes;
 import java.util.Locale;
 
-/// What a key holds. The elements of a hash, a list and a sorted set are rows of their own.
+/// The value and the metadata of a key. The elements of hashes, lists and sorted sets are stored in
+/// separate rows.
 ///
-/// @param text of a string; empty for other types
+/// @param text the content of a string; empty for other types
 /// @param expiresAtMillis the last millisecond of the cluster's time in which the key exists; 0 if
 ///     it does not expire
-/// @param createdMillis since 1970; for a string, when it has last got another text with `SET`
-/// @param isClaimed whether the key was created as lock libraries do it: with `NX`, or by a script
+/// @param createdMillis the creation time in milliseconds since 1970. For a string, `SET` with a
+///     different text resets it
+/// @param isClaimed whether the key was created in the way that lock libraries use: with `NX`, or
+///     by a script
 /// @param head the position of the first element of a list
 public record RedisValue(
         Type type, Bytes text, long expiresAtMillis, long createdMillis, boolean isClaimed, long head) {

@@ -1,6 +1,7 @@
 package io.althing.feature.redis.state.lua;
 
-/// Builds a string, and charges each piece before it is added.
+/// Builds a string, and charges the script's step and memory limits for each piece before it is
+/// appended.
 final class CountedText {
     private final ScriptRun run;
     private final StringBuilder text = new StringBuilder();

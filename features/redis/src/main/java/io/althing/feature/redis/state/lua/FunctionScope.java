@@ -39,7 +39,7 @@ final class FunctionScope {
         return slots > LOCALS_MAX || captures.size() > UPVALUES_MAX;
     }
 
-    /// Makes variables visible, and returns the first of their slots.
+    /// Declares local variables in consecutive slots, and returns the first slot.
     int declare(List<String> names) {
         for (String name : names) {
             slotsByName.computeIfAbsent(name, _ -> new ArrayList<>()).add(locals.size());
@@ -49,7 +49,7 @@ final class FunctionScope {
         return locals.size() - names.size();
     }
 
-    /// Ends the variables from a slot on.
+    /// Ends the scope of the variables in slot `size` and above.
     void truncate(int size) {
         while (locals.size() > size) {
             slotsByName.computeIfPresent(locals.removeLast(), (_, shadowed) -> {

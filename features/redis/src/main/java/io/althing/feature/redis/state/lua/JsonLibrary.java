@@ -6,7 +6,7 @@ import io.althing.store.data.Bytes;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The library `cjson` with Redis' settings. One object decodes one text.
+/// The Lua library `cjson`, configured as in Redis. An instance decodes one JSON text.
 final class JsonLibrary {
     static final LuaTable TABLE = new LuaLibrary("cjson")
             .constant("null", LuaValues.JSON_NULL)
@@ -85,7 +85,8 @@ final class JsonLibrary {
         return out.add('}');
     }
 
-    /// Returns the greatest key if all are positive integers, and otherwise 0.
+    /// Returns the length of a table as a JSON array: its greatest key if all keys are positive
+    /// integers, and otherwise 0.
     private static int arrayLength(ScriptRun run, LuaTable table) {
         double greatest = 0;
         int count = 0;

@@ -4,7 +4,8 @@ import static io.althing.feature.redis.state.lua.LuaValues.NIL;
 
 import java.util.Arrays;
 
-/// The arguments of a library's function, counted from 1, with the checks of their types.
+/// The arguments of a call to a library function, with accessors that check their types. Positions
+/// start at 1.
 final class LuaArguments {
     final ScriptRun run;
 

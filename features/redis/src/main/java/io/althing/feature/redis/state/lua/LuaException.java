@@ -2,11 +2,13 @@ package io.althing.feature.redis.state.lua;
 
 import io.althing.feature.redis.state.reply.RedisReply;
 
-/// Ends a script that is wrong, fails, or reaches a limit. A script cannot catch it.
+/// Ends a script that does not compile, fails, or reaches a limit. The script cannot catch this
+/// exception.
 public final class LuaException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /// An error that `pcall` can catch. It becomes a [LuaException] if the script does not.
+    /// An error that `pcall` can catch. If the script does not catch it, it becomes a
+    /// [LuaException].
     static final class Catchable extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -35,7 +37,8 @@ public final class LuaException extends RuntimeException {
         this.isLimit = isLimit;
     }
 
-    /// Returns whether the script was ended for its steps or its memory, at a place that it has not chosen.
+    /// Returns whether the script was stopped at an arbitrary point because it exceeded its step or
+    /// memory limit.
     public boolean isLimit() {
         return isLimit;
     }

@@ -1,6 +1,6 @@
 package io.althing.feature.redis.state.lua;
 
-/// A function of a library or of the script.
+/// A Lua function value, which is either a library function or a closure defined by the script.
 final class LuaFunction {
     interface Body {
         Object[] call(ScriptRun run, Object[] arguments);

@@ -12,7 +12,8 @@ import java.util.function.UnaryOperator;
 
 /// The global variables: the basic functions (manual, section 5.1), the libraries, `KEYS` and `ARGV`.
 final class LuaGlobals {
-    /// The reference implementation has no more space for results on its stack.
+    /// The maximum number of results of `unpack` and `string.byte`. It matches the stack limit of
+    /// Lua's reference implementation.
     static final int RESULTS_MAX = 7_999;
 
     private static final List<String> ABSENT =
@@ -119,7 +120,8 @@ final class LuaGlobals {
         throw text != null && in.integer(2, 1) > 0 ? in.run.error(text) : new LuaException.Catchable(in.get(1));
     }
 
-    /// Redis gives the text of a command's error, not its table.
+    /// Returns the value that `pcall` reports for an error. For a failed command, Redis returns the
+    /// error text instead of the error table.
     private static Object errorValue(ScriptRun run, Object error) {
         return error instanceof LuaTable table && table.get(run, "err") instanceof String text ? text : error;
     }
@@ -135,7 +137,7 @@ final class LuaGlobals {
         try {
             return LuaOperators.prepend(true, LuaOperators.call(run, function, null, arguments));
         } catch (LuaException.Catchable e) {
-            // The JVM needs this long to unwind.
+            // Charge for the time that the JVM needs to unwind the stack.
             run.step(20L * (run.depth - depth));
             run.depth = depth;
             return new Object[] {false, onError.apply(e.value())};

@@ -14,11 +14,12 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One call of a script's function: walks its tree (manual, sections 2.4 and 2.5).
+/// Executes one call of a Lua function by walking its syntax tree (manual, sections 2.4 and 2.5).
 final class LuaInterpreter {
     private static final int VARIABLE_BYTES = 32;
 
-    /// Has what no `return` can have.
+    /// The result of a block that ended with `break`. Its element is a marker that no `return` can
+    /// produce.
     private static final Object[] BREAK = {new Statement.Break()};
 
     /// A variable, which closures share with the function that has declared it.
@@ -46,7 +47,7 @@ final class LuaInterpreter {
         declare(0, function.parameters(), arguments);
     }
 
-    /// Returns the results of a script.
+    /// Runs the main function of a script, and returns its results.
     static Object[] execute(ScriptRun run, Prototype main) {
         return invoke(run, main, new Variable[0], NONE);
     }
@@ -67,7 +68,8 @@ final class LuaInterpreter {
         return index < values.length ? values[index] : NIL;
     }
 
-    /// Returns the values of a `return`, [#BREAK], or null if the block has reached its end.
+    /// Executes a block. Returns the values of a `return`, or [#BREAK] after a `break`, or null if
+    /// the block ran to its end.
     private Object @Nullable [] block(List<Statement> body) {
         run.enter();
         Object[] exit = null;
@@ -171,7 +173,8 @@ final class LuaInterpreter {
         return exit;
     }
 
-    /// Evaluates all tables, keys and values before it assigns the first one.
+    /// Executes an assignment. Evaluates all tables, keys and values before it assigns the first
+    /// target.
     private void assign(Statement.Assign assign) {
         List<Expression> targets = assign.targets();
         run.step(targets.size());
@@ -203,7 +206,8 @@ final class LuaInterpreter {
         }
     }
 
-    /// Returns one value for each expression, and all values of the last one.
+    /// Evaluates a list of expressions. Each yields one value, except that a call or `...` in the
+    /// last position yields all its values.
     private Object[] values(List<Expression> expressions) {
         int last = expressions.size() - 1;
         var values = new Object[last + 1];
@@ -211,7 +215,7 @@ final class LuaInterpreter {
             Expression each = expressions.get(i);
             if (i == last && isMultiple(each)) {
                 Object[] rest = each instanceof Expression.Call call ? call(call) : varargs;
-                // Recursion can keep these arrays, so long ones count as memory.
+                // Charge long arrays as memory, because a recursion can keep many of them alive.
                 run.allocate(rest.length > 16 ? 16L * rest.length : 0);
                 values = Arrays.copyOf(values, last + rest.length);
                 System.arraycopy(rest, 0, values, last, rest.length);

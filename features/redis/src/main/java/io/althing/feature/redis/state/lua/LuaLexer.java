@@ -15,8 +15,11 @@ final class LuaLexer {
     private static final List<String> LONG_SYMBOLS = List.of("...", "..", "==", "~=", "<=", ">=");
     private static final int SHOWN_MAX = 80;
 
-    /// @param kind a keyword, a symbol, or one of the lexer's constants
-    /// @param value the name, the number or the string
+    /// One token of a script.
+    ///
+    /// @param kind the keyword or symbol itself, or one of the constants `NAME`, `NUMBER`, `STRING`
+    ///     and `END`
+    /// @param value the parsed name, number or string
     record Token(String kind, Object value, String source, int line) {}
 
     private final String source;

@@ -12,7 +12,9 @@ final class LuaLibrary {
         this.name = name;
     }
 
-    /// @param body returns a value, or an array of values
+    /// Creates a library function.
+    ///
+    /// @param body the implementation, which returns one value, or an array for several values
     static LuaFunction function(String library, String name, Function<LuaArguments, Object> body) {
         return new LuaFunction(idOf(library + "." + name), (run, arguments) -> {
             Object result = body.apply(new LuaArguments(run, name, arguments));
@@ -20,7 +22,8 @@ final class LuaLibrary {
         });
     }
 
-    /// Negative, so that it differs from the ids of a run.
+    /// Returns the id of a library's table or function. It is negative, so that it cannot collide
+    /// with the ids that a run assigns.
     private static long idOf(String name) {
         return -1 - Integer.toUnsignedLong(name.hashCode());
     }

@@ -6,8 +6,8 @@ import io.althing.feature.redis.state.lua.LuaSyntax.Expression;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What operators do, with their metamethods (manual, sections 2.5 and 2.8). An expression is passed only so that an
-/// error can name its variable.
+/// Implements Lua's operators, including their metamethods (manual, sections 2.5 and 2.8). The
+/// `source` expressions are passed so that an error can name the variable involved.
 final class LuaOperators {
     private static final int CHAIN_MAX = 100;
 
@@ -87,7 +87,8 @@ final class LuaOperators {
         return result;
     }
 
-    /// For `and` and `or`, the left value has not decided the result.
+    /// Applies a binary operator. For `and` and `or`, the caller has already handled
+    /// short-circuiting, so the result is the right value.
     static Object binary(ScriptRun run, Expression.Binary source, Object left, Object right) {
         return switch (source.operator()) {
             case AND, OR -> right;
@@ -137,14 +138,16 @@ final class LuaOperators {
         return result;
     }
 
-    /// Returns the result of an operand's metamethod, or null if neither has one.
+    /// Calls the metamethod of the left operand, or else of the right operand. Returns its result,
+    /// or null if neither operand has the metamethod.
     private static @Nullable Object handled(ScriptRun run, String event, Object left, Object right) {
         Object handler = metamethod(run, left, event);
         handler = LuaValues.isNil(handler) ? metamethod(run, right, event) : handler;
         return LuaValues.isNil(handler) ? null : LuaValues.first(call(run, handler, null, left, right));
     }
 
-    /// Returns the result of a metamethod that both operands share, or null.
+    /// Calls a comparison metamethod, and returns its result. Returns null unless both operands
+    /// have the same metamethod.
     private static @Nullable Boolean compared(ScriptRun run, String event, Object left, Object right) {
         Object handler = metamethod(run, left, event);
         return LuaValues.isNil(handler) || !handler.equals(metamethod(run, right, event))

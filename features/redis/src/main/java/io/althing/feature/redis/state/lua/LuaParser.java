@@ -12,11 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a script by recursive descent (manual, section 8). Errors have the words of the reference implementation.
+/// Parses a script by recursive descent (manual, section 8). The error messages match those of
+/// Lua's reference implementation.
 final class LuaParser {
     private static final int LEVELS_MAX = 100;
 
-    /// Each name is searched in all functions around it, so few of them may be nested.
+    /// The extra nesting levels that a function counts for. Each name is looked up in all enclosing
+    /// functions, so only few functions may be nested.
     private static final int LEVELS_OF_FUNCTION = 4;
 
     private static final List<String> BLOCK_ENDS = List.of("else", "elseif", "end", "until", LuaLexer.END);
@@ -198,7 +200,7 @@ final class LuaParser {
         return new Statement.GenericFor(scope.size(), names.size(), expressions(), loopBody(names, "for", line), line);
     }
 
-    /// The condition sees the variables of the body.
+    /// Parses a `repeat` loop. The local variables of its body are still in scope in its condition.
     private Statement repeat(int line) {
         int size = scope.size();
         scope.loops++;
@@ -266,7 +268,7 @@ final class LuaParser {
         return all;
     }
 
-    /// Reads an expression whose operators bind more strongly than the limit.
+    /// Parses an expression, and consumes only operators whose precedence is higher than `limit`.
     private Expression expression(int limit) {
         descend();
         Expression left = is("not") || is("-") || is("#")

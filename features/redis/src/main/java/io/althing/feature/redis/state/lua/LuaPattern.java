@@ -25,13 +25,14 @@ final class LuaPattern {
         return pattern.startsWith("^");
     }
 
-    /// Returns the end of a match that begins at an index, or -1.
+    /// Matches the pattern at index `start` of the text. Returns the end of the match, or -1 if it
+    /// does not match.
     int match(int start, boolean skipsAnchor) {
         captures = 0;
         return nested(start, skipsAnchor ? 1 : 0);
     }
 
-    /// Like [#match], with no special characters.
+    /// Works like [#match], but treats the pattern as plain text without special characters.
     int matchPlain(int start) {
         int equal = 0;
         while (equal < pattern.length()

@@ -22,7 +22,7 @@ public final class LuaScript {
 
     /// What a script needs from the state machine.
     public interface Host {
-        /// Runs a command. An error is a [RedisReply.Failure].
+        /// Runs a Redis command for the script. An error is returned as a [RedisReply.Failure].
         RedisReply call(List<Bytes> command);
 
         /// Charges computation, in steps of about 0.1 µs.
@@ -43,9 +43,9 @@ public final class LuaScript {
         this.flags = flags;
     }
 
-    /// Takes time and memory in proportion to the source.
+    /// Compiles a script. The time and memory needed are proportional to the length of the source.
     ///
-    /// @throws LuaException if the source is too long, or is no Lua
+    /// @throws LuaException if the source is too long, or is not valid Lua
     public static LuaScript compile(Bytes source) {
         if (source.length() > SOURCE_MAX) {
             throw new LuaException(
@@ -98,15 +98,16 @@ public final class LuaScript {
         return sha1;
     }
 
-    /// Returns whether the first line has the flag `no-writes`. The host must then refuse writes.
+    /// Returns whether the script's first line has the flag `no-writes`. The host must then refuse
+    /// writes.
     public boolean isReadOnly() {
         return flags.contains("no-writes");
     }
 
-    /// Runs the script, and returns its result by Redis' conversions. Exceptions of the host pass
-    /// through.
+    /// Runs the script, and converts its result to a reply by Redis' rules. Exceptions from the
+    /// host are propagated.
     ///
-    /// @throws LuaException after an error that the script has not caught, and at a limit
+    /// @throws LuaException if the script does not catch an error, or reaches a limit
     public RedisReply run(List<Bytes> keys, List<Bytes> arguments, Host host) {
         var run = new ScriptRun(host, keys, arguments);
         try {

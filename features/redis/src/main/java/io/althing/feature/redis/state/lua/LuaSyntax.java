@@ -3,20 +3,25 @@ package io.althing.feature.redis.state.lua;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The tree of a script (manual, section 8), with its variables resolved. Each local variable has a slot in the frame
-/// of its function.
+/// The syntax tree of a script (manual, section 8), with its variables resolved. Each local
+/// variable has a slot in the frame of its function.
 interface LuaSyntax {
-    /// @param parameters the number of the first slots, which take the arguments
-    /// @param captures where the function finds its upvalues in the enclosing one: a slot, or the complement of the
-    ///     index of an upvalue
+    /// A compiled function, from which closures are created.
+    ///
+    /// @param parameters the number of parameters, which occupy the first slots
+    /// @param captures the source of each upvalue in the enclosing function: a slot, or the bitwise
+    ///     complement of the index of an upvalue
     record Prototype(int parameters, int slots, List<Integer> captures, List<Statement> body) {}
 
-    /// @param key null for the next position
+    /// A field of a table constructor.
+    ///
+    /// @param key the key; null for a positional field
     record Field(@Nullable Expression key, Expression value) {}
 
     record Clause(Expression condition, List<Statement> body) {}
 
-    /// A binary operator, with how strongly it binds to its left and to its right (section 2.5.6).
+    /// A binary operator, with its precedence towards the left and the right operand (manual,
+    /// section 2.5.6).
     enum Operator {
         OR("or", 1, 1),
         AND("and", 2, 2),
@@ -58,13 +63,15 @@ interface LuaSyntax {
 
         record Index(Expression table, Expression key, int line) implements Expression {}
 
-        /// @param method the name after a colon
+        /// A function call.
+        ///
+        /// @param method the method name in a call of the form `object:method()`; otherwise null
         record Call(Expression function, @Nullable String method, List<Expression> arguments, int line)
                 implements Expression {}
 
         record Varargs() implements Expression {}
 
-        /// Cuts several values to one.
+        /// An expression in parentheses, which truncates multiple results to the first.
         record Parenthesized(Expression inner) implements Expression {}
 
         record Closure(Prototype prototype) implements Expression {}

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A table without the effects of its metatable. Keys outside of its list part are in a tree, not in a hash table:
-/// their order must be the same on all members, and no choice of keys may make it slow.
+/// A Lua table with raw access, which ignores its metatable. Keys outside the list part are kept in
+/// a tree instead of a hash table: their order must be the same on all members, and no choice of
+/// keys may make the table slow.
 final class LuaTable {
     static final int EMPTY_BYTES = 120;
 
@@ -18,7 +19,8 @@ final class LuaTable {
 
     private final long id;
 
-    /// The values of the keys from 1. It never shrinks, so that [#next] works while values are removed.
+    /// The list part: the values of the keys 1, 2, 3 and so on. It never shrinks, so that [#next]
+    /// works while values are being removed.
     private final List<Object> list = new ArrayList<>();
 
     private final TreeMap<Object, Object> entries = new TreeMap<>(LuaTable::compareKeys);
@@ -29,7 +31,7 @@ final class LuaTable {
         this.id = id;
     }
 
-    /// Returns a table that all runs share.
+    /// Returns an immutable table, which all runs can share.
     static LuaTable readOnly(long id, Map<String, Object> entries) {
         var table = new LuaTable(id);
         table.entries.putAll(entries);
@@ -83,7 +85,7 @@ final class LuaTable {
         }
     }
 
-    /// Sets the keys after the list part, also to nil, as a constructor does.
+    /// Appends values to the list part. Nil values are appended too, as in a table constructor.
     void appendAll(ScriptRun run, List<?> values) {
         run.allocate((long) ELEMENT_BYTES * values.size());
         for (Object value : values) {
@@ -115,7 +117,8 @@ final class LuaTable {
         return present;
     }
 
-    /// Returns the key and the value after a key, or after nil the first ones; null at the end.
+    /// Returns the entry that follows a key, as an array of key and value. Returns the first entry
+    /// if the key is nil, and null at the end.
     Object @Nullable [] next(ScriptRun run, Object key) {
         int index = indexOf(key);
         boolean isInList = LuaValues.isNil(key) || (index >= 1 && index <= list.size());
@@ -139,7 +142,8 @@ final class LuaTable {
         return key instanceof Double number && number == number.intValue() ? number.intValue() : 0;
     }
 
-    /// Charges the search for a key, and returns the key with 0 for -0.
+    /// Charges the cost of searching the tree for a key, and returns the key with -0 normalised to
+    /// 0.
     private Object searched(ScriptRun run, Object key) {
         int levels = Integer.SIZE - Integer.numberOfLeadingZeros(entries.size());
         run.step(levels / 4);

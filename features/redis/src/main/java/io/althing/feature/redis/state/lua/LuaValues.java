@@ -59,7 +59,7 @@ final class LuaValues {
         };
     }
 
-    /// Returns a number, or the number that a string spells; otherwise null.
+    /// Converts a number or a numeric string to a number. Returns null for any other value.
     static @Nullable Double toNumber(ScriptRun run, Object value) {
         if (value instanceof String text) {
             run.step(4 + text.length() / 4);
@@ -84,7 +84,8 @@ final class LuaValues {
         };
     }
 
-    /// Returns a string, or a number with 14 digits; otherwise null.
+    /// Converts a string or a number to a string, with up to 14 significant digits for a number.
+    /// Returns null for any other value.
     static @Nullable String toText(ScriptRun run, Object value) {
         return value instanceof Double number ? numberText(run, number) : value instanceof String text ? text : null;
     }
@@ -94,7 +95,7 @@ final class LuaValues {
         return run.counted(isInteger ? Long.toString((long) number) : StringFormat.real(run, number, 'g', 14, false));
     }
 
-    /// Returns what `tostring` does without a metatable.
+    /// Returns the result of `tostring` for a value, ignoring its metatable.
     static String describe(ScriptRun run, Object value) {
         return switch (value) {
             case String text -> text;

@@ -6,7 +6,8 @@ import java.util.HexFormat;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.IntBinaryOperator;
 
-/// The libraries `math` (manual, section 5.6) and `bit` (Lua BitOp). `StrictMath` has the same results on all machines.
+/// The Lua libraries `math` (manual, section 5.6) and `bit` (Lua BitOp). They use `StrictMath`,
+/// which gives the same results on all machines.
 final class MathLibrary {
     static final LuaTable MATH = new LuaLibrary("math")
             .constant("pi", Math.PI)
@@ -77,7 +78,8 @@ final class MathLibrary {
         return best;
     }
 
-    /// The generator is `lrand48` of POSIX, as in Redis, so that a seed gives the same numbers.
+    /// Implements `math.random`. It uses POSIX's generator `lrand48`, as Redis does, so that a seed
+    /// gives the same numbers.
     private static Object random(LuaArguments in) {
         Long seeded = in.run.randomState;
         long state = seeded != null ? seeded : Long.rotateLeft(in.run.host.randomSeed() * 0x9E3779B97F4A7C15L, 29);
@@ -97,7 +99,8 @@ final class MathLibrary {
         return Math.floor(fraction * (high - low + 1)) + low;
     }
 
-    /// Adding this constant leaves the rounded number in the low bits of a double.
+    /// Converts an argument to a 32-bit integer. Adding the constant leaves the rounded number in
+    /// the low bits of the double.
     private static int bits(LuaArguments in, int position) {
         return (int) Double.doubleToLongBits(in.number(position) + 0x1.8p52);
     }

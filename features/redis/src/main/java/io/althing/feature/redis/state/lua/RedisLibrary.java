@@ -22,7 +22,8 @@ final class RedisLibrary {
                             : wrongArguments(in))
             .with("sha1hex", RedisLibrary::sha1)
             .with("setresp", RedisLibrary::setProtocol)
-            // A script runs at each member, and again when the journal is replayed, so it may not write to their logs.
+            // `redis.log` does nothing, because a script runs on every member, and again when the journal is
+            // replayed.
             .with("log", _ -> NONE)
             .with("replicate_commands", _ -> true)
             .constant("LOG_DEBUG", 0.0)
@@ -55,7 +56,7 @@ final class RedisLibrary {
             command.add(LuaValues.bytes(in.run.counted(
                     argument instanceof Double number ? DoubleText.of(number + 0.0) : (String) argument)));
         }
-        // An exception within a command records the whole stack.
+        // Charge by depth, because an exception inside a command records the whole stack trace.
         in.run.step(20 + 2L * in.run.depth);
         in.run.settle();
         return in.run.host.call(command);

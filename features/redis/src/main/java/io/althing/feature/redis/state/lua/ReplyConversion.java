@@ -57,7 +57,8 @@ final class ReplyConversion {
         return toReply(run, value, 0);
     }
 
-    /// A table can have one value many times, so the reply is charged like new data.
+    /// Converts a Lua value to a reply. The reply is charged as newly allocated memory, because a
+    /// small table can refer to one large value many times.
     private static RedisReply toReply(ScriptRun run, Object value, int depth) {
         run.allocate(ELEMENT_BYTES);
         if (depth > DEPTH_MAX) {

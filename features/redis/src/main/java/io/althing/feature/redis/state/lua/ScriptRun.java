@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one run of a script, and what it has used.
+/// The state of one run of a script. It counts the steps, the memory and the nesting depth, and
+/// enforces their limits.
 final class ScriptRun {
     @Limit(
             of = "steps of a Lua script, about one for each operator, variable and statement",
@@ -19,7 +20,8 @@ final class ScriptRun {
             beyond = "the script ends with an error")
     static final long ALLOCATED_MAX = 32L << 20;
 
-    /// Far below the stack of a thread: an overflow of that would differ from member to member.
+    /// The maximum nesting depth. It is far below what a thread's stack holds, because a real stack
+    /// overflow would happen at different points on different members.
     @Limit(
             of = "nested calls, blocks and expressions in a Lua script",
             beyond = "the script gets the error `stack overflow`")
@@ -35,7 +37,7 @@ final class ScriptRun {
     final LuaTable keys;
     final LuaTable arguments;
 
-    /// The line that errors name.
+    /// The line that is currently executing, for error messages.
     int line = 1;
 
     int depth;
@@ -72,7 +74,8 @@ final class ScriptRun {
         step(bytes / BYTES_PER_STEP);
     }
 
-    /// Charges memory, before it is taken where the script chooses the size.
+    /// Charges memory, and ends the script at the limit. If the script chooses the size, call this
+    /// before allocating.
     void allocate(long bytes) {
         allocated += Math.min(bytes, ALLOCATED_MAX + 1);
         if (allocated > ALLOCATED_MAX) {
@@ -84,20 +87,22 @@ final class ScriptRun {
         scan(bytes);
     }
 
-    /// Charges a string that is no longer than what the script has paid for already.
+    /// Charges the memory of a string that already exists, and returns the string. Use it only for
+    /// strings no longer than data that was already charged.
     String counted(String text) {
         allocate(STRING_BYTES + text.length());
         return text;
     }
 
-    /// Passes the steps since the last time to the host.
+    /// Reports the steps since the previous call to the host.
     void settle() {
         long count = Math.min(steps, STEPS_MAX) - settledSteps;
         settledSteps += count;
         host.step(count);
     }
 
-    /// Counts a level of recursion. After an error, `pcall` restores the depth.
+    /// Enters one nesting level, and raises a Lua error if the maximum depth is exceeded. After an
+    /// error, `pcall` restores the depth.
     void enter() {
         step(1);
         if (++depth > DEPTH_MAX) {
@@ -105,7 +110,8 @@ final class ScriptRun {
         }
     }
 
-    /// Runs a step of a recursion outside of the interpreter, whose frames are larger than the interpreter's.
+    /// Runs one level of a recursion in a library function. It counts as several nesting levels,
+    /// because its stack frames are larger than the interpreter's.
     <T> T nested(Supplier<T> step) {
         depth += LEVELS_OF_LIBRARIES - 1;
         enter();
@@ -119,7 +125,8 @@ final class ScriptRun {
         return result;
     }
 
-    /// Returns a number that identifies and orders a table or a function.
+    /// Returns a new id for a table or a function. The ids also order such values when they are
+    /// table keys.
     long newId() {
         return ++lastId;
     }

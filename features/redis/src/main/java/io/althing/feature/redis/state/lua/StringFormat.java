@@ -7,7 +7,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// `string.format`, which follows `printf` of C. Java's formatter rounds differently.
+/// Implements `string.format`, which follows C's `printf`. Java's formatter is not used because it
+/// rounds differently.
 final class StringFormat {
     private static final Pattern DIRECTIVE =
             Pattern.compile("([-+ #0]{0,5})(\\d{0,2})(?:\\.(\\d{0,2}))?(.?)", Pattern.DOTALL);
@@ -117,8 +118,11 @@ final class StringFormat {
         return quoted.add('"').finish();
     }
 
-    /// @param style `e`, `f` or `g`
-    /// @param keepsZeros whether `g` keeps trailing zeros, and each style its decimal point
+    /// Formats a floating-point number like `printf`.
+    ///
+    /// @param style the conversion: `e`, `f` or `g`
+    /// @param keepsZeros the flag `#`: the result always has a decimal point, and `g` keeps
+    ///     trailing zeros
     static String real(ScriptRun run, double number, char style, int precision, boolean keepsZeros) {
         if (Double.isNaN(number)) {
             // The sign of NaN differs between processors.

@@ -28,7 +28,8 @@ final class StringLibrary {
 
     private StringLibrary() {}
 
-    /// Returns a position from 1; a negative one counts from the end.
+    /// Resolves a string index to a position that starts at 1. A negative index counts from the
+    /// end.
     private static int position(int index, String text) {
         return index < 0 ? Math.max(0, text.length() + index + 1) : index;
     }

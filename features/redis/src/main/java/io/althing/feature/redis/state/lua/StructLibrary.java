@@ -3,8 +3,9 @@ package io.althing.feature.redis.state.lua;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The library `struct`, which packs values into bytes by a format, as Redis documents it. Sizes and byte order are
-/// those of a 64-bit little-endian machine. One object reads one format.
+/// The Lua library `struct`, which packs values into bytes according to a format string, as Redis
+/// documents it. Sizes and the default byte order are those of a 64-bit little-endian machine. An
+/// instance processes one format string.
 final class StructLibrary {
     static final LuaTable TABLE = new LuaLibrary("struct")
             .with("pack", in -> new StructLibrary(in).pack())
@@ -18,7 +19,8 @@ final class StructLibrary {
     private boolean isBigEndian;
     private int alignment = 1;
 
-    /// The current item, and its bytes; 0 where its value decides.
+    /// The current item of the format, and its size in bytes. The size is 0 if it depends on the
+    /// value.
     private char item;
 
     private int size;
@@ -29,7 +31,8 @@ final class StructLibrary {
         in.run.step(2L * format.length());
     }
 
-    /// Goes to the next item that has bytes, and returns false at the end.
+    /// Advances to the next format item that stands for data, and returns false at the end of the
+    /// format.
     private boolean next() {
         while (at < format.length()) {
             item = format.charAt(at++);

@@ -91,7 +91,8 @@ final class TableLibrary {
         return NONE;
     }
 
-    /// Not the JDK's sort: the script sees each comparison, and those may differ between the JDKs of the members.
+    /// Sorts with its own merge sort. A script can observe each comparison, and the JDK's sort
+    /// might compare differently on members with different JDKs.
     private static Object[] mergeSort(LuaArguments in, Object[] values) {
         Object[] source = values;
         var target = new Object[values.length];

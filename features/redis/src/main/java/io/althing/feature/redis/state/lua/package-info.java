@@ -1,7 +1,9 @@
-/// Lua 5.1 as Redis' scripts use it: deterministic, and with counted steps, memory and depth.
+/// An interpreter for Lua 5.1, as Redis scripts use it. It is deterministic, and it counts and
+/// limits the steps, memory and nesting depth of each run.
 ///
-/// A value is `LuaValues.NIL`, a `Boolean`, a `Double`, a `String` whose characters stand for
-/// bytes, a `LuaTable` or a `LuaFunction`. The source is the Lua 5.1 Reference Manual.
+/// A Lua value is represented by `LuaValues.NIL`, a `Boolean`, a `Double`, a `String` with one
+/// character for each byte, a `LuaTable` or a `LuaFunction`. "Manual" in this package means the Lua
+/// 5.1 Reference Manual.
 @NullMarked
 package io.althing.feature.redis.state.lua;
 

@@ -2,7 +2,7 @@ package io.althing.feature.redis.state.reply;
 
 import java.math.BigDecimal;
 
-/// Writes a number as Redis does: with the fewest digits that read back as the same number.
+/// Formats a number as Redis does: with the fewest digits that parse back to the same number.
 public final class DoubleText {
     private static final double INTEGER_MAX = 0x1p62;
 

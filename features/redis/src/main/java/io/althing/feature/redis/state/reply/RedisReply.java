@@ -37,10 +37,12 @@ public sealed interface RedisReply {
         return bytes;
     }
 
-    /// @param text without line breaks; a character stands for one byte
+    /// A simple status reply, such as `OK`. The text has no line breaks, and each character stands
+    /// for one byte.
     record Status(String text) implements RedisReply {}
 
-    /// @param text begins with a code such as `ERR`, and has no line breaks; a character stands for one byte
+    /// An error reply. The text starts with a code such as `ERR` and has no line breaks, and each
+    /// character stands for one byte.
     record Failure(String text) implements RedisReply {}
 
     record Int(long value) implements RedisReply {}
@@ -49,15 +51,16 @@ public sealed interface RedisReply {
 
     record Null() implements RedisReply {}
 
-    /// Differs from [Null] only in RESP2.
+    /// A missing array. Only RESP2 encodes it differently from [Null].
     record NullArray() implements RedisReply {}
 
     record Array(List<RedisReply> elements) implements RedisReply {}
 
-    /// @param elements keys and values in turns
+    /// A map reply, whose elements are alternating keys and values.
     record MapOf(List<RedisReply> elements) implements RedisReply {}
 
-    /// A flat array in RESP2, and an array of pairs in RESP3.
+    /// A list of pairs, such as members and scores. It is encoded as a flat array in RESP2, and as
+    /// an array of pairs in RESP3.
     record Pairs(List<RedisReply> flat) implements RedisReply {}
 
     record SetOf(List<RedisReply> elements) implements RedisReply {}
@@ -66,6 +69,6 @@ public sealed interface RedisReply {
 
     record Bool(boolean value) implements RedisReply {}
 
-    /// A text for people, in the format `txt`.
+    /// A human-readable text, which RESP3 encodes as a verbatim string of the format `txt`.
     record Verbatim(Bytes value) implements RedisReply {}
 }

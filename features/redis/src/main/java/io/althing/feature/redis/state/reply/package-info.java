@@ -1,4 +1,4 @@
-/// The results of Redis' commands, apart from their form on the wire.
+/// The replies to Redis commands, independent of their encoding on the wire.
 @NullMarked
 package io.althing.feature.redis.state.reply;
 
