@@ -25,7 +25,8 @@ import io.grpc.BindableService;
 import java.time.Duration;
 import java.util.List;
 
-/// Transactions across services: their log, and the calls to their participants.
+/// Registers the transaction log, the coordinator that calls participants, and the native API of
+/// transactions with the server.
 public final class TransactionsFeature implements Feature {
     private static final ProtocolSetting<TargetNetworks> PARTICIPANT_NETWORKS = new ProtocolSetting<>(
             "participant-networks",

@@ -8,17 +8,17 @@ import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.store.data.Bytes;
 import java.util.concurrent.CompletionException;
 
-/// Makes the outcomes of calls from what participants respond.
+/// Factory methods that turn the responses of participants into [CallOutcome]s.
 public final class CallOutcomes {
     private static final String UNREACHABLE = "not connected: ";
 
     private CallOutcomes() {}
 
-    /// For a call that was made now or before.
+    /// Returns the outcome for a call that the participant has executed, now or earlier.
     ///
-    /// @param answer for people
-    /// @param result kept for later steps of a saga, otherwise ignored. If it is too long, the call counts
-    ///     as failed, as later steps would miss it
+    /// @param answer a description for human readers
+    /// @param result the result of a saga step, which is kept for later steps; ignored for other
+    ///     calls. If it is too long, the call counts as failed, because later steps would lack it
     public static CallOutcome succeeded(DueCall dueCall, String answer, byte[] result) {
         if (dueCall.kind() != TransactionKind.SAGA || dueCall.direction() != DueCall.Direction.FORWARD) {
             return new CallOutcome(CallOutcome.Kind.SUCCEEDED, Names.remark(answer), Bytes.EMPTY);
@@ -30,24 +30,25 @@ public final class CallOutcomes {
         return new CallOutcome(CallOutcome.Kind.SUCCEEDED, Names.remark(answer), Bytes.wrap(result));
     }
 
-    /// For a call that the participant refuses for good.
+    /// Returns the outcome for a call that the participant refuses permanently.
     public static CallOutcome refused(String answer) {
         return new CallOutcome(CallOutcome.Kind.REFUSED, Names.remark(answer), Bytes.EMPTY);
     }
 
-    /// For a call that is to be repeated.
+    /// Returns the outcome for a call that has failed and is to be retried.
     public static CallOutcome failed(String answer) {
         return new CallOutcome(CallOutcome.Kind.FAILED, Names.remark(answer), Bytes.EMPTY);
     }
 
-    /// For a call that this member cannot make, but perhaps another one.
+    /// Returns the outcome for a call that this member cannot make, although another member perhaps
+    /// can.
     public static CallOutcome unreachable(String answer) {
         return failed(UNREACHABLE + answer);
     }
 
-    /// Whether the last call of a branch had an [#unreachable] participant.
+    /// Returns whether the last call of a branch failed with [#unreachable].
     ///
-    /// @param answer of the branch
+    /// @param answer the answer that is stored in the branch
     public static boolean isUnreachable(String answer) {
         return answer.startsWith(UNREACHABLE);
     }

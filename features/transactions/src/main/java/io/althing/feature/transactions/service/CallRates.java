@@ -3,8 +3,9 @@ package io.althing.feature.transactions.service;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Limits how many calls to each participant begin in one second of the clock. Without it, a participant
-/// that is back after a failure gets all calls that have waited as fast as it responds. For one thread.
+/// Limits how many calls to each participant start within one clock second. Without this limit, a
+/// participant that recovers from a failure would be flooded with all the calls that have waited.
+/// Not thread-safe.
 final class CallRates {
     private static final long SECOND_MILLIS = 1_000;
 
@@ -17,7 +18,7 @@ final class CallRates {
         this.perSecondMax = perSecondMax;
     }
 
-    /// Forgets the calls of other seconds, also if the clock was set back.
+    /// Resets the counts if the current second has changed, including when the clock was set back.
     void advance(long nowMillis) {
         if (nowMillis / SECOND_MILLIS != second) {
             second = nowMillis / SECOND_MILLIS;
@@ -26,7 +27,7 @@ final class CallRates {
         }
     }
 
-    /// Returns how many further calls of a participant can begin in this second.
+    /// Returns how many more calls to a participant may start in this second.
     int free(String participant) {
         return Math.max(0, perSecondMax - begun.getOrDefault(participant, 0));
     }
@@ -35,7 +36,8 @@ final class CallRates {
         isReached |= begun.merge(participant, 1, Integer::sum) >= perSecondMax;
     }
 
-    /// Returns when participants at the limit can be called again; `Long.MAX_VALUE` if there is none.
+    /// Returns when participants that have reached the limit may be called again, or
+    /// `Long.MAX_VALUE` if none has reached it.
     long nextMillis() {
         return isReached ? (second + 1) * SECOND_MILLIS : Long.MAX_VALUE;
     }

@@ -8,20 +8,23 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 
-/// The calls that this member has begun and not reported yet. A branch has one at a time, so that its
-/// work is not undone while it is being done. For one thread.
+/// Tracks and limits the calls that this member has started and whose outcomes are not in the log
+/// yet. A branch has at most one call at a time, so that its work is not undone while it is being
+/// done. Not thread-safe.
 final class CallsUnderWay {
-    /// Participants that do not respond must not keep the others from being called.
+    /// The maximum number of concurrent calls to one participant, so that a participant that does
+    /// not respond cannot starve the others.
     @Limit(of = "calls to one participant at the same time", beyond = "the others wait")
     static final int OF_PARTICIPANT_MAX = 64;
 
-    /// How many calls are read at once.
+    /// The maximum number of due calls that one pass of the coordinator reads.
     static final int READ_MAX = 128;
 
     @Limit(of = "calls to all participants at the same time", beyond = "the others wait")
     private static final int ALL_MAX = 1_024;
 
-    /// Of inputs, and of results of earlier steps.
+    /// The limit for the memory of all calls in flight, counting their inputs and the results of
+    /// earlier steps.
     private static final long BYTES_MAX = 64 << 20;
 
     private final Map<CallKey, Call> calls = new HashMap<>();
@@ -31,7 +34,7 @@ final class CallsUnderWay {
 
     private record Call(String participant, long bytes) {}
 
-    /// What one participant has under way.
+    /// The number and the size of one participant's calls in flight.
     private record Load(int calls, long bytes) {
         static final Load NONE = new Load(0, 0);
 
@@ -44,17 +47,18 @@ final class CallsUnderWay {
         this.rates = rates;
     }
 
-    /// Returns how many further calls of a participant can begin. One that has as much under way as is
-    /// left for all has to wait. So there is always something left for others, however many participants
-    /// do not respond.
+    /// Returns how many more calls to a participant may start. A participant must wait once it has
+    /// as many calls or bytes in flight as remain free overall. So some capacity is always left for
+    /// others, however many participants do not respond.
     private int free(String participant) {
         var load = loads.getOrDefault(participant, Load.NONE);
         int most = Math.min(OF_PARTICIPANT_MAX, ALL_MAX - calls.size());
         return load.bytes() < BYTES_MAX - bytes ? Math.clamp(most - load.calls(), 0, rates.free(participant)) : 0;
     }
 
-    /// Returns what leaves out calls that are under way or have to wait, and all others after the first
-    /// [#READ_MAX].
+    /// Returns a filter for one pass over the due calls. It is true for calls to skip: calls that
+    /// are in flight, calls that must wait, and all calls after the first [#READ_MAX] accepted
+    /// ones.
     BiPredicate<String, CallKey> leftOut() {
         var left = new AtomicInteger(READ_MAX);
         var taken = new HashMap<String, Integer>();
@@ -69,7 +73,7 @@ final class CallsUnderWay {
         };
     }
 
-    /// Returns whether the call can begin, and counts it then.
+    /// Registers a call as in flight if the limits allow it, and returns whether it may start.
     boolean begin(DueCall due) {
         var call = new Call(
                 due.call().participant(),

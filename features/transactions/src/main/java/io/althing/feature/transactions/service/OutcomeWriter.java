@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes outcomes of calls to the log. Those that come while one entry is being written share the
-/// next one. For the coordinator's scheduler.
+/// Writes the outcomes of calls to the log. Outcomes that arrive while one log entry is being
+/// written are batched into the next entry. Use it only on the coordinator's scheduler.
 final class OutcomeWriter {
     private static final System.Logger LOG = System.getLogger(OutcomeWriter.class.getName());
     private static final long RETRY_MILLIS = 250;
 
-    /// Longer entries would not fit into the log.
+    /// The size limit of a batch, which keeps it within the size limit of a log entry.
     private static final int BATCH_BYTES_MAX = 512 << 10;
 
     private final ControllerContext context;
@@ -28,11 +28,12 @@ final class OutcomeWriter {
     private final Deque<ReportCall> waiting = new ArrayDeque<>();
     private boolean isWriting;
 
-    /// One after a failure: an outcome that the cluster refuses must not hold up the others.
+    /// The maximum number of outcomes in the next batch. It drops to 1 after a failure, so that an
+    /// outcome which the cluster refuses does not hold up the others.
     private int batchMax = TransactionRequest.OPERATIONS_MAX;
 
-    /// @param ended receives each outcome that is written. The others are given up with the term: the next
-    ///     leader makes their calls again
+    /// @param ended receives each outcome once it is written. Outcomes that are still unwritten
+    ///     when the leader's term ends are dropped, and the next leader repeats their calls
     OutcomeWriter(ControllerContext context, Consumer<ReportCall> ended) {
         this.context = context;
         this.ended = ended;
@@ -53,7 +54,7 @@ final class OutcomeWriter {
                 .whenComplete((_, failure) -> written(batch, failure)));
     }
 
-    /// Returns at least one report.
+    /// Removes the next batch from the queue. The batch has at least one report.
     private List<ReportCall> takeBatch() {
         var batch = new ArrayList<ReportCall>();
         int bytes = 0;

@@ -12,28 +12,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/// Looks up the hosts of participants. Any thread; does not block.
+/// Resolves the host names of participants, and checks that their addresses are in the allowed
+/// networks. Thread-safe; does not block.
 public final class ParticipantAddresses {
-    /// As many as calls of the coordinator. A look-up can take longer than its call.
+    /// The maximum number of concurrent look-ups, which equals the coordinator's maximum number of
+    /// calls. A separate limit is needed because a look-up can outlast its call.
     private static final int LOOKUPS_MAX = 1_024;
 
     private final TargetNetworks networks;
     private final Executor threads;
 
-    /// Calls to one host share a look-up, so a host whose name server hangs takes only one thread.
+    /// The look-ups in progress, by host. Calls to one host share a look-up, so a host whose name
+    /// server hangs occupies only one thread.
     private final Map<String, CompletableFuture<InetAddress>> lookups = new ConcurrentHashMap<>();
 
-    /// @param networks where participants may be
-    /// @param threads run the look-ups, which can take seconds
+    /// @param networks the networks in which participants may be called
+    /// @param threads the executor for the look-ups, which can take seconds
     public ParticipantAddresses(TargetNetworks networks, Executor threads) {
         this.networks = networks;
         this.threads = threads;
     }
 
-    /// Refuses a call that could never be made, as far as that is known without a look-up: the
-    /// coordinator would repeat it for ever.
+    /// Rejects a call whose target is outside the allowed networks, as far as that is known without
+    /// a look-up. The coordinator would otherwise retry such a call forever.
     ///
-    /// @throws IllegalArgumentException if its target is a URL outside the networks
+    /// @throws IllegalArgumentException if the target is a URL outside the allowed networks
     public void check(BranchCall call) {
         String target = call.target();
         if (target.startsWith("http") || target.startsWith("grpc")) {
@@ -48,15 +51,16 @@ public final class ParticipantAddresses {
         }
     }
 
-    /// What to do with an address.
+    /// A callback that receives the resolved address of a participant.
     @FunctionalInterface
     public interface Next {
         void accept(InetAddress address) throws IOException;
     }
 
-    /// Continues with an address that is allowed, on a thread that may wait.
+    /// Resolves a host, and passes an allowed address to `next`, on a thread that may block.
     ///
-    /// @param result fails if there is none, or if the next step throws an exception
+    /// @param result a future that this method fails if the host has no allowed address, or if
+    ///     `next` throws
     @SuppressWarnings("UndefinedEquals") // Futures are compared by identity.
     public void find(String host, CompletableFuture<?> result, Next next) {
         if (lookups.size() >= LOOKUPS_MAX) {

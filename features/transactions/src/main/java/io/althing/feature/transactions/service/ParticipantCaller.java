@@ -4,19 +4,19 @@ import io.althing.feature.transactions.state.model.CallOutcome;
 import io.althing.feature.transactions.state.model.DueCall;
 import java.util.concurrent.CompletableFuture;
 
-/// Makes calls to participants: all that the controllers do outside of the cluster. Any thread; must
-/// not block.
+/// Makes calls to participants. This is the only I/O that the transaction controllers do outside
+/// the cluster. Implementations must be thread-safe and must not block.
 @FunctionalInterface
 public interface ParticipantCaller {
-    /// Makes a call. A participant that is not connected is an outcome of kind
+    /// Makes a call. If the participant is not connected, the outcome has the kind
     /// [CallOutcome.Kind#FAILED].
     ///
-    /// @return an exception counts as a failed call, with its message as the answer. After the call's
-    ///     timeout, and at the end of its term, the coordinator completes the result itself: release then
-    ///     what the call holds
+    /// @return the outcome. An exception counts as a failed call, with its message as the answer.
+    ///     The coordinator completes this future itself when the call times out or the leader's
+    ///     term ends; the implementation should then release the call's resources
     CompletableFuture<CallOutcome> call(DueCall dueCall);
 
-    /// Learns that the coordinator has begun or has ceased to run at this member.
+    /// Called when the coordinator starts or stops running on this member.
     default void setCoordinating(boolean isCoordinating) {}
 
     /// Tells the applications that are connected to this member to delete old undo logs.

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Passes each call to the caller for its kind of target, and counts the calls. All protocols of a member
-/// share one. Any thread.
+/// Dispatches each call to the [ParticipantCaller] for the scheme of its target, and records
+/// metrics about the calls. All protocols of a member share one instance. Thread-safe.
 public final class ParticipantCallers implements ParticipantCaller, MetricsSource {
     private static final double FIRST_BOUND_SECONDS = 0.001;
     private static final int BOUNDS = 16;
@@ -32,14 +32,14 @@ public final class ParticipantCallers implements ParticipantCaller, MetricsSourc
         }
     }
 
-    /// Returns the callers of a member.
+    /// Returns this member's instance.
     public static ParticipantCallers of(ProtocolContext context) {
         return context.shared(ParticipantCallers.class, _ -> new ParticipantCallers());
     }
 
-    /// Adds a way to call participants.
+    /// Registers the caller for one kind of target.
     ///
-    /// @param scheme the beginning of its targets, such as `seata:` or `http://`
+    /// @param scheme the prefix of its targets, such as `seata:` or `http://`
     public void register(String scheme, ParticipantCaller caller) {
         byScheme.put(scheme, caller);
     }
@@ -73,7 +73,8 @@ public final class ParticipantCallers implements ParticipantCaller, MetricsSourc
         }
     }
 
-    /// Returns `http://` for a URL, and `worker:` for `worker:NAME`.
+    /// Returns the scheme of a target, for example `http://` for an HTTP URL and `worker:` for
+    /// `worker:NAME`.
     private static String scheme(String target) {
         int end = target.indexOf(':') + 1;
         return target.startsWith("//", end) ? target.substring(0, end + 2) : target.substring(0, end);

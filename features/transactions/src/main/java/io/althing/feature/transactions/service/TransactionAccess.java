@@ -23,29 +23,32 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Reads and changes the transaction log on behalf of callers, with the rules of [StateAccess]. Any thread;
-/// no method blocks.
+/// Reads and changes the transaction log on behalf of callers, by the rules of [StateAccess].
+/// Thread-safe; no method blocks.
 public record TransactionAccess(StateAccess<TransactionRequest> state) {
     public TransactionAccess(ProtocolContext context) {
         this(context.access(TransactionsModule.MACHINE));
     }
 
-    /// All operations take effect in one revision, or none.
+    /// Executes operations atomically: either all take effect in one revision, or none does.
     ///
-    /// @return the revision; fails with the reason of a refusal
+    /// @return the revision. If the request is refused, the future fails with the reason
     public CompletableFuture<Long> write(Caller caller, TransactionOperation... operations) {
         return write(caller, false, operations);
     }
 
-    /// @param isByHand whether an operator decides: that is recorded in the audit log
+    /// Executes operations atomically, and returns the revision.
+    ///
+    /// @param isByHand whether an operator makes the decision instead of the application. Such a
+    ///     decision is recorded in the audit log
     public CompletableFuture<Long> write(Caller caller, boolean isByHand, TransactionOperation... operations) {
         var request =
                 new TransactionRequest(Objects.requireNonNullElse(caller.user(), ""), isByHand, List.of(operations));
         return state.write(caller, request, TransactionRequest.Done.class).thenApply(TransactionRequest.Done::revision);
     }
 
-    /// Reads linearizably, for a caller that has logged in. The result must leave out what [#mayRead]
-    /// refuses.
+    /// Reads linearizably, and requires only that the caller is authenticated. The function itself
+    /// must use [#mayRead] to omit what the caller may not see.
     public <T> CompletableFuture<T> read(Caller caller, Function<TransactionReader, T> read) {
         return read(caller, Consistency.LINEARIZABLE, read);
     }
@@ -55,10 +58,12 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
                 caller, ReadPermission.ANY_USER, consistency, keys -> read.apply(new TransactionReader(keys)));
     }
 
-    /// Lets a call wait, and reads this member's own state now and after each change of a transaction. The
-    /// call fails if the caller loses the permission.
+    /// Watches a transaction for a waiting call. Reads this member's local state now and after each
+    /// change of the transaction, until the call ends. The call fails if the caller loses the
+    /// permission.
     ///
-    /// @param each receives what is read, unless that is the same as before; may respond to the call
+    /// @param each receives each result of `read` that differs from the previous result. It may
+    ///     respond to the call
     public <T> void follow(
             WaitingCall<?> call,
             Caller caller,
@@ -72,10 +77,10 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
         call.hold(() -> state.observe(caller, permission, Consistency.SERIALIZABLE, observed, observer)::close);
     }
 
-    /// Returns a transaction that the caller may read.
+    /// Returns a transaction, if the caller may read it.
     ///
-    /// @throws RefusalException if there is none
-    /// @throws RequestException if the permission is missing
+    /// @throws RefusalException if there is no such transaction
+    /// @throws RequestException if the caller lacks the permission
     public Transaction find(TransactionReader reader, Caller caller, String id) {
         var transaction = reader.find(id);
         if (transaction == null) {
@@ -90,7 +95,7 @@ public record TransactionAccess(StateAccess<TransactionRequest> state) {
         return state.mayRead(caller, toRead(transaction));
     }
 
-    /// Returns whether a caller may get a call and report its outcome.
+    /// Returns whether a caller may receive a call and report its outcome.
     public boolean mayFinish(Caller caller, DueCall due) {
         return state.mayRead(
                 caller, ReadPermission.toWrite(TransactionReader.permissionKey(due.application(), due.transaction())));

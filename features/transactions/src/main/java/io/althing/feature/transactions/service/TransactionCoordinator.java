@@ -19,18 +19,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/// Makes the calls that are due, and reports their outcomes to the log. It needs a [ParticipantCaller] and
-/// [CoordinatorSettings].
+/// The controller that makes the due calls to participants, and reports their outcomes to the log.
+/// It requires a [ParticipantCaller] and [CoordinatorSettings].
 ///
-/// It keeps nothing that a new leader needs: a call without a reported outcome is still due there, and
-/// is made again.
+/// It keeps no state that a new leader needs. A call whose outcome was not reported is still due,
+/// so the new leader makes it again.
 public final class TransactionCoordinator implements Controller {
-    /// Each pass needs the confirmation of leadership. Another member may lead without this one knowing
-    /// it, and may have ended these transactions: a call would do work that has been undone.
+    /// The controller that makes the calls. It confirms its leadership before each pass. Otherwise
+    /// a deposed leader could call for a transaction that the new leader has already ended, and
+    /// redo work that has been undone.
     public static final ControllerSpec CALLS =
             ControllerSpec.atLeader("transaction-calls", TransactionCoordinator::new);
 
-    /// Rolls back, continues and deletes transactions when their time has come.
+    /// The controller that rolls back, continues and deletes transactions when their timers are
+    /// due.
     public static final ControllerSpec TIMERS =
             new ControllerSpec("transaction-timers", ControllerSpec.Placement.LEADER_PROPOSING, context -> {
                 long keepMillis =
@@ -82,7 +84,7 @@ public final class TransactionCoordinator implements Controller {
         Work work = read(reader -> new Work(
                 reader.due(nowMillis, CallsUnderWay.OF_PARTICIPANT_MAX, underWay.leftOut()),
                 reader.nextCallMillis(nowMillis)));
-        // The others have to wait until a call has ended, or for the next second.
+        // Calls that cannot start now wait until another call has ended, or until the next second.
         List<DueCall> begun = work.calls().stream().filter(underWay::begin).toList();
         begun.forEach(this::call);
         boolean isMoreDue = !begun.isEmpty() && work.calls().size() == CallsUnderWay.READ_MAX;

@@ -6,15 +6,17 @@ import io.althing.platform.controller.ControllerSpec;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/// Tells applications to delete old undo logs. Those of finished transactions are deleted at once,
-/// but some remain: a rollback without a first phase leaves one against a late first phase.
+/// The controller that periodically tells applications to delete old undo logs. The undo logs of
+/// finished transactions are deleted at once, but some remain: a rollback that finds no first phase
+/// leaves a marker that blocks a late first phase.
 ///
-/// Every member does it, because applications may not be connected to the leader; to delete twice is
-/// harmless.
+/// It runs on every member, because applications may not be connected to the leader. Deleting twice
+/// is harmless.
 public final class UndoLogDeletion implements Controller {
     public static final ControllerSpec SPEC = ControllerSpec.atEveryMember("undo-logs", UndoLogDeletion::new);
 
-    /// When undo logs are first deleted after a start at the latest, as with Seata's server.
+    /// The longest delay from a member's start to the first deletion, which is the same as in
+    /// Seata's server.
     private static final long FIRST_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     private final ControllerContext context;

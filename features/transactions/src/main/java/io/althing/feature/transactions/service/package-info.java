@@ -1,5 +1,5 @@
-/// What protocols share that begin transactions or connect participants: the coordinator's calls,
-/// and access to the transaction log on behalf of callers.
+/// The code that all transaction protocols share: the coordinator that calls participants, and
+/// access to the transaction log on behalf of callers.
 @NullMarked
 package io.althing.feature.transactions.service;
 

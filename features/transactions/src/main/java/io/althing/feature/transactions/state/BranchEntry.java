@@ -7,36 +7,37 @@ import io.althing.feature.transactions.state.model.TryState;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What has happened to a branch, while it is changed. What the application gave is apart, in a
-/// [BranchSpec] that is written once.
+/// A mutable working copy of the progress of a branch. The definition that the application supplied
+/// is stored separately, in a [BranchSpec], which calls do not rewrite.
 final class BranchEntry {
     enum Stage {
-        /// No call yet.
+        /// No call has become due yet.
         IDLE,
         /// The forward call is due.
         FORWARD,
-        /// No forward call is left.
+        /// The forward call is finished, or was not needed.
         FORWARD_OVER,
         /// The backward call is due.
         BACKWARD,
-        /// No backward call is left.
+        /// The backward call is finished, or was not needed.
         BACKWARD_OVER,
-        /// No call yet, and the outcome of `try` has to be reported before a commit.
+        /// No call has become due yet, and the outcome of `try` must be reported before the
+        /// transaction can commit.
         TRYING
     }
 
     final int number;
     final String name;
 
-    /// Who is called; empty if there is no call.
+    /// The participants of the forward and the backward call; empty if the branch has no such call.
     final String forwardTo;
 
     final String backwardTo;
 
-    /// Branches that are called before this one, and undone after it.
+    /// The numbers of the branches that are called before this branch, and undone after it.
     final List<Integer> before;
 
-    /// Branches that are called after this one, and undone before it.
+    /// The numbers of the branches that are called after this branch, and undone before it.
     final List<Integer> after;
 
     Stage stage;
@@ -100,7 +101,8 @@ final class BranchEntry {
         return dueMillis != 0 && failures >= transaction.stored().retry().stuckAfter();
     }
 
-    /// Counts this branch in its transaction if it is stuck now, and returns what is to be stored.
+    /// Returns the row to store. Also updates the branch's timestamps, and the transaction's count
+    /// of stuck branches.
     StoredBranch row(TransactionEntry transaction, long nowMillis) {
         boolean isDue = dueMillis != 0;
         times = times.at(

@@ -5,13 +5,17 @@ import io.althing.feature.transactions.state.model.BranchState;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.feature.transactions.state.model.TryState;
 
-/// Decides which calls are due next. The steps of a saga follow each other as their `after` says, and
-/// are undone in reverse order. Branches of
-/// [io.althing.feature.transactions.state.model.TransactionKind#AT] are
-/// committed in any order, and undone one by one, the last one first: two of them may have changed the
-/// same row. Others are all called at once.
+/// Decides which calls of a transaction become due next.
+///
+/// - The steps of a saga run in the order that their `after` lists define, and are undone in
+///   reverse order.
+/// - The branches of [io.althing.feature.transactions.state.model.TransactionKind#AT] are committed
+///   in any order. They are undone one by one, last first, because two of them may have changed the
+///   same row.
+/// - The branches of all other kinds are called at once.
 final class BranchScheduler {
-    /// How many branches one log entry looks at. [TransactionOperation.RunDue] continues with the rest.
+    /// The maximum number of branches that one log entry examines. [TransactionOperation.RunDue]
+    /// continues with the rest.
     static final int VISITS_MAX = 200;
 
     private final TransactionLog log;
@@ -25,7 +29,7 @@ final class BranchScheduler {
         return visits < VISITS_MAX;
     }
 
-    /// Makes the decision, and saves the transaction.
+    /// Records the decision, makes the first calls due, and saves the transaction.
     void decide(TransactionEntry transaction, boolean isCommit, String reason) {
         transaction.state = isCommit ? TransactionState.COMMITTING : TransactionState.ROLLING_BACK;
         transaction.reason = reason;
@@ -35,7 +39,8 @@ final class BranchScheduler {
         proceed(transaction);
     }
 
-    /// Looks at the branches that were not looked at since the decision, and saves the transaction.
+    /// Examines the branches that have not been examined since the decision, ends the transaction
+    /// if no branch is open, and saves it.
     void proceed(TransactionEntry transaction) {
         boolean isForward = transaction.state == TransactionState.COMMITTING;
         while (transaction.next != 0 && transaction.open > 0 && hasVisitsLeft()) {
@@ -51,7 +56,7 @@ final class BranchScheduler {
         log.save(transaction);
     }
 
-    /// Makes the call of a branch due if it is its turn.
+    /// Makes the call of a branch due, if the branches that it waits for are finished.
     private void visit(TransactionEntry transaction, int number) {
         visits++;
         var branch = log.reader.branch(transaction, number);
@@ -93,13 +98,14 @@ final class BranchScheduler {
                         .allMatch(each -> each.stage == Stage.BACKWARD_OVER || isNeverCalled(transaction, each));
     }
 
-    /// Whether the step of a saga was not its turn before the rollback, so there is nothing to undo.
+    /// Returns whether a branch is a saga step that never started before the rollback, so that
+    /// there is nothing to undo.
     private static boolean isNeverCalled(TransactionEntry transaction, BranchEntry branch) {
         return transaction.isSaga() && branch.stage == Stage.IDLE;
     }
 
-    /// Notes that no call of the current direction is left, and makes the calls due that waited for
-    /// this. Call [#proceed] afterwards.
+    /// Marks a branch as finished in the current direction, and makes the calls due that were
+    /// waiting for it. The caller must call [#proceed] afterwards.
     void finish(TransactionEntry transaction, BranchEntry branch, BranchState state) {
         boolean isForward = transaction.state == TransactionState.COMMITTING;
         branch.state = state;

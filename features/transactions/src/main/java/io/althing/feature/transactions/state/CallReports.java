@@ -11,9 +11,10 @@ import io.althing.feature.transactions.state.model.TryState;
 import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 
-/// What the outcome of a call changes, and what operators do with calls.
+/// Applies the outcomes of calls to the transaction log, and executes the operator's commands to
+/// retry or resolve a call.
 final class CallReports {
-    /// How many calls an operator repeats at once.
+    /// The maximum number of calls that one retry command makes due.
     private static final int RETRIES_MAX = 100;
 
     private final Workspace keys;
@@ -26,8 +27,9 @@ final class CallReports {
         this.scheduler = scheduler;
     }
 
-    /// Reports that fit the state no more have no effect: the leader changed and both have made the
-    /// call, or a decision came in between.
+    /// Applies the outcome of a call. A report that no longer matches the state is ignored. That
+    /// happens if both the old and the new leader have made the call, or if a decision came in
+    /// between.
     void report(TransactionOperation.ReportCall report) {
         var transaction = log.reader.entry(report.transaction());
         if (transaction == null) {
@@ -49,7 +51,9 @@ final class CallReports {
         }
     }
 
-    /// A forward call stays due for a moment after a rollback has begun, but is not made any more.
+    /// Returns whether a branch has a pending call in the transaction's current direction. A
+    /// forward call keeps its due time for a moment after a rollback has begun, but is no longer
+    /// made.
     private static boolean isDue(TransactionEntry transaction, BranchEntry branch) {
         return branch.dueMillis != 0 && branch.isBackward() == (transaction.state == TransactionState.ROLLING_BACK);
     }
@@ -80,7 +84,8 @@ final class CallReports {
             return;
         }
         if (isStep && outcome.kind() == CallOutcome.Kind.REFUSED) {
-            // An earlier call without an answer may have taken effect.
+            // Only a refusal of the first attempt is conclusive. An earlier attempt without an answer may have
+            // taken effect.
             branch.tried = branch.failures == 0 ? TryState.FAILED : TryState.UNKNOWN;
             branch.state = BranchState.REFUSED;
             branch.dueMillis = 0;
@@ -111,7 +116,9 @@ final class CallReports {
         scheduler.proceed(transaction);
     }
 
-    /// @param name empty for all calls
+    /// Makes the pending call of a branch due now.
+    ///
+    /// @param name the name of the branch; empty for all calls of the transaction
     void retryNow(TransactionEntry transaction, String name) {
         if (!name.isEmpty()) {
             var branch = log.branch(transaction, name);

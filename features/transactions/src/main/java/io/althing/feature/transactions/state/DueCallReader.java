@@ -12,9 +12,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what a due call needs.
+/// Assembles a [DueCall] from the rows of its transaction and its branch.
 final class DueCallReader {
-    /// Of how many earlier steps a call gets the results. A bound, as a saga can have 1,000 steps.
+    /// The maximum number of earlier steps whose results a call receives. A limit is needed because
+    /// a saga can have 1,000 steps.
     private static final int RESULTS_MAX = 100;
 
     private static final int RESULT_BYTES_MAX = 1 << 20;
@@ -27,7 +28,8 @@ final class DueCallReader {
         this.key = key;
     }
 
-    /// Null for a forward call of a saga that is being rolled back, whose branch was not looked at yet.
+    /// Returns the call, or null if it must not be made. An example is the forward call of a saga
+    /// that is being rolled back, whose branch has not been updated yet.
     @Nullable
     DueCall read() {
         var transaction = reader.entry(key.transaction());

@@ -20,11 +20,12 @@ import io.althing.platform.state.Slice;
 import io.althing.store.module.Workspace;
 import java.util.List;
 
-/// What [TransactionOperation.RunDue] does: a bounded amount of work that is left over.
+/// Executes [TransactionOperation.RunDue]: runs a bounded number of due timers, and deletes old
+/// transactions.
 final class DueTransactions {
     private static final int TIMERS_MAX = 100;
 
-    /// How many keys are deleted at once.
+    /// The approximate maximum number of rows that one log entry deletes.
     private static final int DELETIONS_MAX = 1_000;
 
     private final Workspace keys;
@@ -63,7 +64,7 @@ final class DueTransactions {
         }
     }
 
-    /// Deletes transactions that are over, the oldest first.
+    /// Deletes up to `limit` finished transactions, oldest first.
     private void delete(Slice<Timed, Empty> ended, int limit) {
         for (Timed each : limit > 0 ? ended.keys(keys, limit) : List.<Timed>of()) {
             if (!deleteParts(each.transaction())) {
@@ -73,8 +74,9 @@ final class DueTransactions {
         }
     }
 
-    /// Returns whether all are deleted. What a part refers to is deleted after it, so what is left of a
-    /// large transaction can still be read.
+    /// Deletes a bounded number of a transaction's dependent rows, and returns whether all are
+    /// gone. A row is deleted before the rows that it refers to, so a partly deleted transaction
+    /// can still be read.
     private boolean deleteParts(String id) {
         deleteSome(NUMBERS.where(id));
         for (Row<BranchId, BranchSpec> spec;
@@ -82,7 +84,8 @@ final class DueTransactions {
             List<String> locks = spec.value().locks();
             locks.stream().filter(lock -> id.equals(LOCKS.get(keys, lock))).forEach(lock -> LOCKS.delete(keys, lock));
             SPECS.delete(keys, spec.key());
-            // Reading a lock that another transaction has now takes as long as deleting it.
+            // Count all locks, because reading a lock that now belongs to another transaction costs as much as
+            // deleting it.
             deletions += 1 + locks.size();
         }
         List.of(BRANCHES, RESULTS, BARRIER).forEach(table -> deleteSome(table.where(id)));

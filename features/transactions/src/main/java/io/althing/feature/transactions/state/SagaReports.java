@@ -5,11 +5,11 @@ import io.althing.feature.transactions.state.model.BranchState;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.feature.transactions.state.model.TryState;
 
-/// Follows a saga that Seata's engine runs in the application. The engine knows which steps have
-/// taken effect, so it chooses the direction, and the log only makes sure that the saga ends.
+/// Tracks a saga that Seata's engine runs inside the application. The engine knows which steps have
+/// taken effect, so it chooses the direction. The log only makes sure that the saga ends.
 ///
-/// The branch has [TryState#UNKNOWN] until the first report. A rollback with that state is the one
-/// after the timeout, which the engine may answer by going forward.
+/// The saga's single branch has [TryState#UNKNOWN] until the engine's first report. A rollback in
+/// that state was caused by the timeout, and the engine may still answer it by going forward.
 final class SagaReports {
     private final TransactionLog log;
     private final BranchScheduler scheduler;
@@ -34,7 +34,8 @@ final class SagaReports {
             return;
         }
         branch.tried = TryState.DONE;
-        // The engine also reports during each call that fails. That must not reset the delays.
+        // The engine also reports during each call that fails. Such a repeated report must not reset the retry
+        // delays.
         if (state != transaction.state) {
             turn(transaction, branch, state == TransactionState.COMMITTING || state == TransactionState.COMMITTED);
             transaction.reason = reason;
@@ -47,7 +48,8 @@ final class SagaReports {
         scheduler.proceed(transaction);
     }
 
-    /// The first call waits, because applications often continue or compensate a failed saga themselves.
+    /// Switches the saga to a direction. The first call is delayed, because applications often
+    /// continue or compensate a failed saga themselves.
     private void turn(TransactionEntry transaction, BranchEntry branch, boolean isForward) {
         transaction.state = isForward ? TransactionState.COMMITTING : TransactionState.ROLLING_BACK;
         transaction.open = 1;
@@ -57,8 +59,9 @@ final class SagaReports {
         branch.dueMillis = log.timeAfter(transaction.stored().retry().firstDelayMillis());
     }
 
-    /// An application can continue or compensate a saga that has ended. Calls never begin again: after
-    /// a late report, they would repeat steps that were compensated.
+    /// Corrects the final state of a finished saga, because an application can still continue or
+    /// compensate it. Calls are never restarted: after a late report, they would repeat steps that
+    /// were already compensated.
     private void correctEnd(TransactionEntry transaction, TransactionState state, String reason) {
         if (!state.isOver() || state == transaction.state) {
             return;

@@ -5,7 +5,7 @@ import io.althing.feature.transactions.state.model.BranchTimes;
 import io.althing.feature.transactions.state.model.TryState;
 import java.util.List;
 
-/// The row of a branch. [BranchEntry] describes the fields.
+/// The stored progress of a branch. [BranchEntry] describes the fields.
 record StoredBranch(
         String name,
         String forwardTo,

@@ -2,9 +2,11 @@ package io.althing.feature.transactions.state;
 
 import io.althing.feature.transactions.state.model.Transaction;
 
-/// The row of a transaction. [TransactionEntry] describes the other fields.
+/// The stored row of a transaction. [TransactionEntry] describes the fields that are not described
+/// here.
 ///
-/// @param timerMillis when [TransactionOperation.RunDue] has something to do; 0 for never
+/// @param timerMillis the time at which [TransactionOperation.RunDue] must process this
+///     transaction; 0 for never
 record StoredTransaction(Transaction transaction, int called, int open, int next, long checkMillis, long timerMillis) {
     boolean isCheckStuck() {
         return checkMillis != 0 && transaction.checks() >= transaction.retry().stuckAfter();

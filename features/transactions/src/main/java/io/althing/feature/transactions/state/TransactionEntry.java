@@ -5,9 +5,9 @@ import io.althing.feature.transactions.state.model.Transaction;
 import io.althing.feature.transactions.state.model.TransactionKind;
 import io.althing.feature.transactions.state.model.TransactionState;
 
-/// A transaction while it is changed, with what only the state machine needs to know.
+/// A mutable working copy of a transaction, including the fields that only the state machine needs.
 final class TransactionEntry {
-    /// As it was stored last.
+    /// The transaction as it was when this copy was created.
     private final Transaction stored;
 
     TransactionState state;
@@ -17,19 +17,21 @@ final class TransactionEntry {
     long endedMillis;
     String reason;
 
-    /// How many steps of a saga were called, and have to be undone in a rollback.
+    /// The number of saga steps that have started, and that a rollback must undo.
     int called;
 
-    /// How many branches are not finished since the decision.
+    /// The number of branches that still have to finish in the decided direction.
     int open;
 
-    /// The branch from which on the others have to be looked at; 0 if all were.
+    /// The number of the branch at which the scheduler continues to examine branches; 0 if it has
+    /// examined all.
     int next;
 
-    /// When the sender of a message is asked next; 0 for never.
+    /// The time at which the sender of a transactional message is next asked whether it has
+    /// committed; 0 for never.
     long checkMillis;
 
-    /// Whether [#stuck] counts the question to the sender.
+    /// Whether [#stuck] currently includes the check call to the sender.
     private boolean isCheckCounted;
 
     /// Creates a transaction that is not stored yet.
@@ -52,7 +54,8 @@ final class TransactionEntry {
         this.isCheckCounted = row.isCheckStuck();
     }
 
-    /// Returns what never changes: the other components may be outdated.
+    /// Returns the transaction as it was loaded. Use only its immutable fields, because the others
+    /// may be outdated.
     Transaction stored() {
         return stored;
     }
@@ -73,7 +76,8 @@ final class TransactionEntry {
         return stored.kind() == TransactionKind.SEATA_SAGA;
     }
 
-    /// Whether forward calls confirm what the application has tried or prepared.
+    /// Returns whether the kind is TCC or XA, whose forward calls confirm work that the application
+    /// has tried or prepared.
     boolean hasTries() {
         return stored.kind() == TransactionKind.TCC || stored.kind() == TransactionKind.XA;
     }
@@ -100,7 +104,8 @@ final class TransactionEntry {
         return checkMillis != 0 && checks >= stored.retry().stuckAfter();
     }
 
-    /// Counts the question to the sender if it is stuck now, and returns what is to be stored.
+    /// Returns the row to store. Also updates the count of stuck calls, which includes a check call
+    /// that keeps failing.
     StoredTransaction row(long timerMillis) {
         stuck += Boolean.compare(isCheckStuck(), isCheckCounted);
         isCheckCounted = isCheckStuck();

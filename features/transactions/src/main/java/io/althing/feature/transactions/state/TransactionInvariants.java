@@ -7,7 +7,7 @@ import io.althing.feature.transactions.state.BranchEntry.Stage;
 import io.althing.feature.transactions.state.model.TransactionState;
 import io.althing.store.module.KeyspaceView;
 
-/// What must hold between the rows of [TransactionsModule].
+/// Checks the invariants between the rows of [TransactionsModule].
 final class TransactionInvariants {
     private final KeyspaceView keys;
     private final TransactionReader reader;
@@ -24,7 +24,7 @@ final class TransactionInvariants {
     private void check(String id, TransactionEntry transaction) {
         require(transaction.state.isOver() == (transaction.endedMillis != 0), id + " has its end");
         if (transaction.state.isOver()) {
-            // Its parts may be deleted already.
+            // The branches of a finished transaction may already be deleted, so check only those that are left.
             require(
                     BRANCHES.where(id).scan(keys).allMatch(row -> row.value().dueMillis() == 0),
                     id + " has no call after its end");

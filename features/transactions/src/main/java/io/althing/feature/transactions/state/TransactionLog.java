@@ -8,8 +8,8 @@ import io.althing.store.module.Workspace;
 
 /// Loads and saves the transactions and branches that one request changes.
 final class TransactionLog {
-    /// A call that is due at once is due this much earlier: a member that does not lead may know the time
-    /// less exactly, and calls participants that are connected to it.
+    /// How far the due time of an immediate call is backdated. Followers also make calls, to
+    /// participants that are connected to them, and their clocks may be behind.
     private static final long CLOCK_DIFFERENCE_MILLIS = 10_000;
 
     final TransactionReader reader;
@@ -34,7 +34,7 @@ final class TransactionLog {
         return keys.calendarMillis();
     }
 
-    /// The due time of what is due at once.
+    /// Returns the due time for a call or a timer that is to run immediately.
     long atOnce() {
         return Math.max(1, nowMillis() - CLOCK_DIFFERENCE_MILLIS);
     }
@@ -69,7 +69,8 @@ final class TransactionLog {
         return isUndecided ? stored.deadlineMillis() : 0;
     }
 
-    /// Also counts what is stuck: save the transaction afterwards.
+    /// Saves a branch. This also updates the transaction's count of stuck branches, so save the
+    /// transaction afterwards.
     void save(TransactionEntry transaction, BranchEntry branch) {
         BRANCHES.put(keys, transaction.branchId(branch.number), branch.row(transaction, calendarMillis()));
     }

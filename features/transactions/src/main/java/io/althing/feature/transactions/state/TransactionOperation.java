@@ -14,8 +14,8 @@ import io.althing.store.data.Limit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One change of the transaction log. Each can be sent again after an unknown outcome: it has no
-/// second effect.
+/// One change of the transaction log. Every operation is idempotent, so it can be sent again after
+/// an unknown outcome.
 public sealed interface TransactionOperation extends Validated {
     /// Returns the id of the transaction that this changes.
     String transaction();
@@ -25,14 +25,17 @@ public sealed interface TransactionOperation extends Validated {
         Names.check("transaction", transaction());
     }
 
-    /// Begins a transaction. The parameters are those of
-    /// [io.althing.feature.transactions.state.model.Transaction].
+    /// Begins a transaction. See [io.althing.feature.transactions.state.model.Transaction] for the
+    /// other parameters.
     ///
-    /// @param timeoutMillis 0 for none; then the transaction is open until it is decided
-    /// @param check only for messages
-    /// @param branches at most [TransactionRequest#OPERATIONS_MAX]; add more later
-    /// @param isSubmitted whether all branches are given and it is decided to commit them: a saga, or
-    ///     a message whose sender has committed
+    /// @param timeoutMillis the timeout; 0 for none, in which case the transaction stays open until
+    ///     it is decided
+    /// @param check the call that asks the sender whether it has committed; only for transactional
+    ///     messages
+    /// @param branches the initial branches, at most [TransactionRequest#OPERATIONS_MAX]. More can
+    ///     be added later
+    /// @param isSubmitted whether these are all branches and the commit is decided at once. This is
+    ///     for a saga, or for a message whose sender has committed
     record Begin(
             String transaction,
             TransactionKind kind,
@@ -43,7 +46,7 @@ public sealed interface TransactionOperation extends Validated {
             List<BranchSpec> branches,
             boolean isSubmitted)
             implements TransactionOperation {
-        /// Ten years.
+        /// The longest timeout of a transaction, which is ten years.
         @Limit(of = "timeout of a transaction", unit = Limit.Unit.MILLISECONDS)
         public static final long TIMEOUT_MILLIS_MAX = 315_360_000_000L;
 
@@ -73,10 +76,11 @@ public sealed interface TransactionOperation extends Validated {
     }
 
     /// Adds a branch to an active transaction. An application does this before it calls the
-    /// participant, so that the participant is told the decision in any case.
+    /// participant, so that the participant learns the decision whatever happens.
     ///
-    /// @param isReported whether a [ReportTry] follows. TCC and XA cannot be committed without it: the
-    ///     program that decides may not know of this branch, and the one that added it may have failed
+    /// @param isReported whether a [ReportTry] will follow. A TCC or XA transaction then cannot be
+    ///     committed without that report, because the program that decides may not know this
+    ///     branch, and the program that added it may have failed
     record AddBranch(String transaction, BranchSpec branch, boolean isReported) implements TransactionOperation {
         /// Adds a branch whose first phase counts as done unless a failure is reported, as in Seata.
         public AddBranch(String transaction, BranchSpec branch) {
@@ -84,8 +88,8 @@ public sealed interface TransactionOperation extends Validated {
         }
     }
 
-    /// Notes what came of `try`. Without effect once the transaction is decided. A branch whose `try`
-    /// has failed gets no forward call.
+    /// Records the outcome of a branch's `try`. Has no effect once the transaction is decided. A
+    /// branch whose `try` has failed gets no forward call.
     record ReportTry(String transaction, String branch, boolean isDone, String answer) implements TransactionOperation {
         @Override
         public void validate() {
@@ -94,8 +98,8 @@ public sealed interface TransactionOperation extends Validated {
         }
     }
 
-    /// Replaces the input of a branch with what its first phase has found out. Without effect once the
-    /// transaction is decided: a call may have been made with the old one.
+    /// Replaces the input of a branch, with data that its first phase has produced. Has no effect
+    /// once the transaction is decided, because a call may already have used the old input.
     record ReplaceInput(String transaction, String branch, Bytes input) implements TransactionOperation {
         @Override
         public void validate() {
@@ -104,8 +108,8 @@ public sealed interface TransactionOperation extends Validated {
         }
     }
 
-    /// Decides. Refused if the opposite was decided. A saga can be rolled back until all its steps are
-    /// done.
+    /// Decides to commit or to roll back. Refused if the opposite was already decided, except that
+    /// a saga can be rolled back until all its steps are done.
     record Decide(String transaction, boolean isCommit, String reason) implements TransactionOperation {
         @Override
         public void validate() {
@@ -114,9 +118,10 @@ public sealed interface TransactionOperation extends Validated {
         }
     }
 
-    /// Notes what the engine of a [TransactionKind#SEATA_SAGA] says of it.
+    /// Records the state that the engine of a [TransactionKind#SEATA_SAGA] reports.
     ///
-    /// @param state one that is over; otherwise the direction in which the engine is to be called
+    /// @param state a final state, or else `COMMITTING` or `ROLLING_BACK` for the direction in
+    ///     which the coordinator is to call the engine
     record ReportSaga(String transaction, TransactionState state, String reason) implements TransactionOperation {
         @Override
         public void validate() {
@@ -128,14 +133,15 @@ public sealed interface TransactionOperation extends Validated {
         }
     }
 
-    /// Notes what came of a call. Only for members. Without effect if the state has changed since, or
-    /// the transaction does not exist; never refused.
+    /// Records the outcome of a call. Only members may send it. It is never refused, but has no
+    /// effect if the state has changed since the call or the transaction does not exist.
     record ReportCall(String transaction, String branch, DueCall.Direction direction, int attempt, CallOutcome outcome)
             implements TransactionOperation {}
 
-    /// Rolls back what is past its deadline, continues with transactions that have too many branches
-    /// for one log entry, and deletes what ended at least `keepMillis` ago. Does a bounded amount of
-    /// work: see [TransactionReader#runDueMillis]. Only for members.
+    /// Runs the work that is due: rolls back transactions that are past their deadline, continues
+    /// transactions that have too many branches for one log entry, and deletes transactions that
+    /// ended at least `keepMillis` ago. One operation does a bounded amount; see
+    /// [TransactionReader#runDueMillis]. Only members may send it.
     record RunDue(long keepMillis) implements TransactionOperation {
         @Override
         public void validate() {}
@@ -146,11 +152,12 @@ public sealed interface TransactionOperation extends Validated {
         }
     }
 
-    /// Makes the next call of a branch due now. If the name is empty, those of all branches, at most
-    /// 100 at once, and the question to the sender of a message.
+    /// Makes the next call of a branch due now, instead of after its retry delay. If the branch
+    /// name is empty, does so for up to 100 branches and for the check call of a transactional
+    /// message.
     record RetryNow(String transaction, String branch) implements TransactionOperation {}
 
-    /// Takes a branch as finished, because an operator has done its work by hand.
+    /// Marks a branch as finished, because an operator has done its work by hand.
     record Resolve(String transaction, String branch, String reason) implements TransactionOperation {
         @Override
         public void validate() {
@@ -159,11 +166,14 @@ public sealed interface TransactionOperation extends Validated {
         }
     }
 
-    /// Asks, for a participant without a database of its own, whether it should do this now. Refused
-    /// with ALREADY_DONE, NOTHING_TO_UNDO, NOT_TRIED or TOO_LATE if not.
+    /// Asks whether a participant should execute an action now, and records the action if so. This
+    /// is the barrier against repeated and late calls for participants that have no database of
+    /// their own. If the participant should not act, the operation is refused with `ALREADY_DONE`,
+    /// `NOTHING_TO_UNDO`, `NOT_TRIED` or `TOO_LATE`.
     ///
-    /// @param action such as `try`, `confirm` or `cancel`; 1 to 128 characters
-    /// @param isUndo whether it undoes the others of this branch
+    /// @param action the name of the action, such as `try`, `confirm` or `cancel`; 1 to 128
+    ///     characters
+    /// @param isUndo whether this action undoes the other actions of the branch
     record EnterBarrier(String transaction, String branch, String action, boolean isUndo)
             implements TransactionOperation {
         @Override

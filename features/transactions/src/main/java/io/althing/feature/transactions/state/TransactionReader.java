@@ -40,7 +40,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the transaction log at one state. Checks no permissions.
+/// Reads the transaction log from one view of the state. It checks no permissions.
 public final class TransactionReader {
     private final KeyspaceView keys;
 
@@ -48,7 +48,7 @@ public final class TransactionReader {
         this.keys = keys;
     }
 
-    /// Counts for metrics: by state, and branches that are stuck.
+    /// The numbers of transactions in each state, and of stuck branches, for metrics.
     public record Totals(int active, int committing, int rollingBack, int over, int stuckBranches) {}
 
     /// Returns the revision of the state that this reads.
@@ -56,18 +56,19 @@ public final class TransactionReader {
         return keys.revision();
     }
 
-    /// Returns the key that a caller must be allowed to read or write.
+    /// Returns the permission key of a transaction. Reading or changing the transaction requires
+    /// read or write permission for this key.
     public static Bytes permissionKey(String application, String transaction) {
         return Bytes.utf8("transaction/" + application + "/" + transaction);
     }
 
-    /// Returns the key that a caller must be allowed to write to receive the calls for these connected
-    /// programs, and to read to have them called.
+    /// Returns the permission key of a worker name. Receiving calls as that worker requires write
+    /// permission, and using the worker as the target of a call requires read permission.
     public static Bytes workerKey(String name) {
         return Bytes.utf8("transaction-worker/" + name);
     }
 
-    /// Returns the keys whose permissions are needed to take row locks, or to ask for them: one for each
+    /// Returns the permission keys that are needed to take or query row locks, one key for each
     /// resource.
     public List<Bytes> resourceKeys(List<String> locks) {
         return locks.stream()
@@ -117,7 +118,8 @@ public final class TransactionReader {
         return branches;
     }
 
-    /// Like [#branches], but reads one after the other: all inputs and results together can have 128 MiB.
+    /// Passes the branches to a callback one at a time. Unlike [#branches], this does not hold all
+    /// inputs and results in memory, which together can have 128 MiB.
     public void forEachBranch(String transaction, Consumer<Branch> each) {
         var entry = entry(transaction);
         if (entry != null) {
@@ -152,12 +154,14 @@ public final class TransactionReader {
                 branch.times);
     }
 
-    /// Returns the branches as they were added, and reads only as far as the stream is consumed.
+    /// Returns the definitions of the branches, in the order of registration. The stream is lazy,
+    /// and reads only the rows that are consumed.
     public Stream<BranchSpec> specs(String transaction) {
         return SPECS.where(transaction).scan(keys).map(Row::value);
     }
 
-    /// Returns how often the call has failed that has failed most. Reads no inputs and row locks.
+    /// Returns the highest count of consecutive failed calls among the branches of a transaction.
+    /// This is cheap, because it reads no inputs or row locks.
     public int mostFailures(String transaction) {
         return BRANCHES.where(transaction)
                 .scan(keys)
@@ -166,21 +170,22 @@ public final class TransactionReader {
                 .orElse(0);
     }
 
-    /// A part of a list.
+    /// One page of a list of transactions.
     ///
-    /// @param token continues the list; empty after the last part
+    /// @param token the token for the next page; empty after the last page
     public record Listed(List<Transaction> transactions, String token) {}
 
-    /// Returns the ids with a prefix, and reads only as far as the stream is consumed.
+    /// Returns the transaction ids that start with a prefix. The stream is lazy, and reads only the
+    /// rows that are consumed.
     public Stream<String> ids(String prefix) {
         return TRANSACTIONS.startingWith(prefix).scan(keys).map(Row::key);
     }
 
-    /// Returns at most `limit` transactions that a caller may read, in the order of their ids.
+    /// Returns a page of at most `limit` transactions that the caller may read, sorted by id.
     ///
-    /// @param state null for all
-    /// @param isStuck whether to return only those with branches that are stuck
-    /// @param token of the part before; empty to begin
+    /// @param state the state to select; null for all states
+    /// @param isStuck whether to return only transactions with stuck branches
+    /// @param token the token of the previous page; empty for the first page
     public Listed list(
             @Nullable TransactionState state,
             boolean isStuck,
@@ -194,7 +199,8 @@ public final class TransactionReader {
         return list(BY_STATE.where(state).afterToken(keys, token), ByState::transaction, null, limit, mayRead);
     }
 
-    /// Does the same for the transactions that have ended at this time or later, in the order of their ends.
+    /// Returns a page of the transactions that ended at or after the given time and that the caller
+    /// may read, sorted by their end time.
     public Listed endedSince(long millis, String token, int limit, Predicate<Transaction> mayRead) {
         return list(ENDED.all().from(millis).afterToken(keys, token), Timed::transaction, null, limit, mayRead);
     }
@@ -214,16 +220,18 @@ public final class TransactionReader {
         return new Listed(page.rows().stream().map(read).toList(), page.token());
     }
 
-    /// Looks at the calls of each participant that are due longest, and returns those that are not under
-    /// way. They stay due until their outcome is reported. A participant that does not respond thus never
-    /// hides the calls of others, however many of its own are due: the keys of due calls begin with
-    /// [BranchCall#participant].
+    /// Returns the calls that are due and not skipped, oldest first for each participant. A call
+    /// stays due until its outcome is reported. Each [BranchCall#participant] is scanned
+    /// separately, so a participant that does not respond never hides the calls of others, however
+    /// many of its own calls are due.
     ///
-    /// While a call of a branch is under way, do not make another one: after a rollback, the backward
-    /// call must not overtake the forward call.
+    /// The caller must not make a call for a branch while another call for that branch is in
+    /// flight. After a rollback, the backward call must not overtake the forward call.
     ///
-    /// @param limit how many of each participant, with those under way
-    /// @param isLeftOut receives [BranchCall#participant] and the call. Only the others are read whole
+    /// @param limit the maximum number of calls to examine for each participant, including skipped
+    ///     calls
+    /// @param isLeftOut receives the participant and the key of a call, and returns true to skip
+    ///     the call. Skipped calls are not read in full
     public List<DueCall> due(long nowMillis, int limit, BiPredicate<String, CallKey> isLeftOut) {
         var due = new ArrayList<DueCall>();
         for (String participant : participants()) {
@@ -249,8 +257,8 @@ public final class TransactionReader {
         return participants;
     }
 
-    /// Returns when a call is due that is not due at `afterMillis`, in milliseconds since 1970;
-    /// `Long.MAX_VALUE` if there is none. Costs little.
+    /// Returns the earliest due time of a call after `afterMillis`, in milliseconds since 1970, or
+    /// `Long.MAX_VALUE` if there is none. This is cheap.
     public long nextCallMillis(long afterMillis) {
         long next = Long.MAX_VALUE;
         for (String participant : participants()) {
@@ -262,8 +270,9 @@ public final class TransactionReader {
         return next;
     }
 
-    /// Returns when [TransactionOperation.RunDue] has something to do, in milliseconds since 1970: a
-    /// deadline passes, or a transaction is to be continued or deleted. `Long.MAX_VALUE` for never.
+    /// Returns the next time at which [TransactionOperation.RunDue] has work, in milliseconds since
+    /// 1970, or `Long.MAX_VALUE` if there is none. The work is a deadline that passes, or a
+    /// transaction to continue or to delete.
     public long runDueMillis(long keepMillis) {
         long timerMillis = Timer.nextMillis(TIMERS, keys);
         long endedMillis = Timer.nextMillis(ENDED, keys);
@@ -273,14 +282,14 @@ public final class TransactionReader {
         return surplus() > 0 ? 0 : Math.min(timerMillis, endedMillis + keepMillis);
     }
 
-    /// Returns how many transactions that are over are deleted before their time: see
-    /// [TransactionsModule#OVER_MAX] and [TransactionsModule#LOCKS_MAX].
+    /// Returns how many finished transactions must be deleted before their retention ends; zero or
+    /// less means none. See [TransactionsModule#OVER_MAX] and [TransactionsModule#LOCKS_MAX].
     int surplus() {
         boolean hasTooManyLocks = LOCKS.all().count(keys) > TransactionsModule.LOCKS_MAX;
         return ENDED.all().count(keys) - (hasTooManyLocks ? 0 : TransactionsModule.OVER_MAX);
     }
 
-    /// Costs little.
+    /// Returns the counts for metrics. This is cheap.
     public Totals totals() {
         return new Totals(
                 BY_STATE.where(TransactionState.ACTIVE).count(keys),
@@ -290,12 +299,12 @@ public final class TransactionReader {
                 STUCK_CALLS.all().count(keys));
     }
 
-    /// Returns the transaction that has a row lock now; null if it is free.
+    /// Returns the transaction that holds a row lock now, or null if the lock is free.
     public @Nullable Transaction lockOwner(String lock) {
         String id = LOCKS.get(keys, lock);
         var owner = id == null ? null : find(id);
-        // Locks are free from the decision to commit on, or when a rollback is complete. So a decision
-        // costs the same, however many locks there are.
+        // A lock is free as soon as its transaction decides to commit or completes its rollback. No lock row has to
+        // be deleted for that, so a decision costs the same however many locks there are.
         return owner != null
                         && (owner.state() == TransactionState.ACTIVE || owner.state() == TransactionState.ROLLING_BACK)
                 ? owner
@@ -307,8 +316,8 @@ public final class TransactionReader {
         return CALLS.all().range();
     }
 
-    /// Returns the keys that [#runDueMillis] depends on. Row locks are left out: the next transaction
-    /// that ends is soon enough for them.
+    /// Returns the keys to watch for changes of [#runDueMillis]. Row locks are omitted, because it
+    /// is soon enough to check their number when the next transaction ends.
     public static List<KeyRange> changesOfRunDue() {
         return List.of(TIMERS.all().range(), ENDED.all().range());
     }

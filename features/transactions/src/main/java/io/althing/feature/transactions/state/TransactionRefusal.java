@@ -17,9 +17,11 @@ public enum TransactionRefusal implements Refusal.Reason {
             "`after` names NAME, but no earlier step has that name: correct it, or add that step first"),
     WRONG_KIND(Kind.INVALID_ARGUMENT, "a transaction of this kind cannot have NAME"),
     LOCKED("another transaction has locked the row NAME"),
-    /// To wait for the lock is in vain.
+    /// The row is locked by a transaction that is rolling back, so there is no point in waiting for
+    /// the lock.
     LOCKED_BY_ROLLBACK("a transaction that is being rolled back has locked the row NAME"),
-    /// Also for a step with more than [BranchSpec#LINKS_MAX] steps directly after it.
+    /// The transaction has too many branches, the request has too many operations, or more than
+    /// [BranchSpec#LINKS_MAX] steps directly follow one step.
     TOO_MANY(
             Kind.RESOURCE_EXHAUSTED,
             "a transaction can have " + TransactionsModule.BRANCHES_MAX + " branches, one of the kind AT "
@@ -29,7 +31,7 @@ public enum TransactionRefusal implements Refusal.Reason {
             + " prepared: the program that added it has not reported that (ReportTry), and may have failed."
             + " Roll back, and begin a new transaction"),
 
-    // Answers of the barrier.
+    // The refusals of the barrier: see TransactionOperation.EnterBarrier.
     ALREADY_DONE("NAME was done before: respond as then"),
     NOTHING_TO_UNDO("NAME was never done: there is nothing to undo"),
     TOO_LATE("NAME was undone before: do not do it now"),
@@ -53,7 +55,10 @@ public enum TransactionRefusal implements Refusal.Reason {
         return kind;
     }
 
-    /// @param name of the transaction, branch or lock that is the cause
+    /// Returns the exception for this refusal.
+    ///
+    /// @param name the name of the transaction, branch or lock that caused it, which is inserted
+    ///     into the message
     public RefusalException of(String name) {
         return because(message.replace("NAME", name));
     }

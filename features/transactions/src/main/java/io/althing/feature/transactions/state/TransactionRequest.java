@@ -4,19 +4,19 @@ import io.althing.store.command.ModuleResponse;
 import io.althing.store.data.Limit;
 import java.util.List;
 
-/// A request to [TransactionsModule]: all of its operations take effect, in this order and in one
-/// revision, or none. The response is [Done] or a refusal with a [TransactionRefusal].
+/// A request to [TransactionsModule]. Either all of its operations take effect, in order and in one
+/// revision, or none does. The response is [Done], or a refusal with a [TransactionRefusal].
 ///
-/// @param user the caller's name; empty while authentication is off, and for members
-/// @param isByHand whether an operator decides, rather than the application: decisions are in the
-///     audit log too then
+/// @param user the caller's name; empty while authentication is off, and for requests of members
+/// @param isByHand whether an operator decides instead of the application. Such decisions are also
+///     recorded in the audit log
 public record TransactionRequest(String user, boolean isByHand, List<TransactionOperation> operations) {
-    /// A request with more is refused: all members stand still while they apply it. As many branches
-    /// can be added by one request.
+    /// The maximum number of operations in a request, and also of the branches with which it begins
+    /// transactions. A request must be short, because members apply nothing else in the meantime.
     @Limit(of = "operations in one request")
     public static final int OPERATIONS_MAX = 100;
 
-    /// All operations took effect, now or before.
+    /// The response to a request whose operations have all taken effect, now or earlier.
     public record Done(long revision) implements ModuleResponse {}
 
     public TransactionRequest {

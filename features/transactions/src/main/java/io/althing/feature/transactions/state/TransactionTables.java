@@ -11,33 +11,38 @@ import java.util.List;
 
 /// The tables of [TransactionsModule].
 final class TransactionTables {
-    /// @param number the branch's place in the order of registration, from 1
+    /// The key of a branch.
+    ///
+    /// @param number the branch's place in the order of registration, starting at 1
     record BranchId(String transaction, int number) {}
 
     record ByState(TransactionState state, String transaction) {}
 
     record Timed(long dueMillis, String transaction) implements Timer {}
 
-    /// @param participant see [BranchCall#participant]
+    /// The key of a pending call. Calls are sorted by participant, and then by due time.
+    ///
+    /// @param participant the result of [BranchCall#participant]
     record Call(String participant, long dueMillis, CallKey key) {}
 
     record BarrierEntry(BranchId branch, String action) {}
 
     static final Table<ByState, Empty> BY_STATE = Table.ofKeys(1, "by state", ByState.class);
 
-    /// Transactions that are over, by the time of their end.
+    /// The finished transactions, sorted by their end time.
     static final Table<Timed, Empty> ENDED = Table.ofKeys(2, "ended", Timed.class);
 
-    /// When a transaction is rolled back or continued.
+    /// The times at which transactions time out or must be continued.
     static final Table<Timed, Empty> TIMERS = Table.ofKeys(3, "timers", Timed.class);
 
-    /// The next call of each branch, and the question to the sender of a message.
+    /// The pending calls: the next call of each branch, and the check calls to the senders of
+    /// transactional messages.
     static final Table<Call, Empty> CALLS = Table.ofKeys(4, "calls", Call.class);
 
     /// The entries of [#CALLS] that keep failing.
     static final Table<CallKey, Empty> STUCK_CALLS = Table.ofKeys(5, "stuck calls", CallKey.class);
 
-    /// Transactions that have such calls.
+    /// The ids of the transactions that have entries in [#STUCK_CALLS].
     static final Table<String, Empty> STUCK = Table.ofKeys(6, "stuck", String.class);
 
     static final Table<String, StoredTransaction> TRANSACTIONS = Table.of(
@@ -53,7 +58,8 @@ final class TransactionTables {
     /// The numbers of branches, by name.
     static final Table<CallKey, Integer> NUMBERS = Table.of(8, "branch numbers", CallKey.class, Integer.class);
 
-    /// Branches as their applications added them. They can be large, so calls do not write them again.
+    /// The definitions of branches, as their applications added them. They can be large, so they
+    /// are stored apart from the rows that each call rewrites.
     static final Table<BranchId, BranchSpec> SPECS = Table.of(9, "branch specs", BranchId.class, BranchSpec.class);
 
     static final Table<BranchId, StoredBranch> BRANCHES = Table.of(10, "branches", BranchId.class, StoredBranch.class)
@@ -68,7 +74,7 @@ final class TransactionTables {
     /// The actions for which participants have entered the barrier.
     static final Table<BarrierEntry, Empty> BARRIER = Table.ofKeys(12, "barrier", BarrierEntry.class);
 
-    /// The transaction that has each row lock, or had it last.
+    /// For each row lock, the id of the transaction that holds it or held it last.
     static final Table<String, String> LOCKS = Table.of(13, "row locks", String.class, String.class);
 
     static final List<Table<?, ?>> ALL = List.of(TRANSACTIONS, NUMBERS, SPECS, BRANCHES, RESULTS, BARRIER, LOCKS);

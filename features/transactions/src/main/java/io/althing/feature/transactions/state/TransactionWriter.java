@@ -69,7 +69,8 @@ final class TransactionWriter {
         }
     }
 
-    /// What participants answer counts for the user of the transaction.
+    /// Returns the account of the user who began a transaction. It is charged for storing the
+    /// answers of the participants.
     private long accountOf(String transaction) {
         return keys.accountOf(TransactionTables.TRANSACTIONS.bytesOf(transaction));
     }
@@ -117,7 +118,8 @@ final class TransactionWriter {
         }
     }
 
-    /// Whether the transaction was begun by this request, sent before.
+    /// Returns whether an existing transaction matches this operation, so that the operation is a
+    /// repetition.
     private boolean isSame(TransactionEntry existing, TransactionOperation.Begin begin) {
         var stored = existing.stored();
         long timeoutMillis = stored.deadlineMillis() == 0 ? 0 : stored.deadlineMillis() - stored.beganMillis();
@@ -138,7 +140,7 @@ final class TransactionWriter {
         return true;
     }
 
-    /// Returns whether it is new.
+    /// Adds a branch. Returns false if the transaction already has an identical branch.
     private boolean addBranch(TransactionEntry transaction, BranchSpec spec, boolean isReported) {
         var existing = log.reader.branch(transaction, spec.name());
         if (existing != null) {
@@ -242,8 +244,9 @@ final class TransactionWriter {
         }
     }
 
-    /// To confirm a branch without a report could use what was never reserved, and to leave it out
-    /// would commit only a part of the transaction.
+    /// Refuses a commit while the `try` of a branch is unreported. Confirming that branch could use
+    /// something that was never reserved, and skipping it would commit only a part of the
+    /// transaction.
     private void requireReports(TransactionEntry transaction) {
         for (int number = 1; number <= transaction.branches; number++) {
             var branch = log.reader.branch(transaction, number);
@@ -253,8 +256,9 @@ final class TransactionWriter {
         }
     }
 
-    /// Repeated calls are recognised by the key of their action, and calls that come after a rollback
-    /// by the state of the transaction, which is why an undo without anything to undo leaves no trace.
+    /// Records an action in the barrier, or refuses it. A repeated call is recognised by the row of
+    /// its action. A call that arrives after a rollback is recognised by the state of the
+    /// transaction, so an undo with nothing to undo needs no row.
     private void enterBarrier(TransactionOperation.EnterBarrier enter) {
         var transaction = log.transaction(enter.transaction());
         var branch = log.branch(transaction, enter.branch());

@@ -26,16 +26,18 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
     @Limit(of = "branches of a transaction")
     public static final int BRANCHES_MAX = 1_000;
 
-    /// Seata's clients add a branch for each local transaction.
+    /// The maximum number of branches of an AT transaction. It is higher than for other kinds,
+    /// because Seata's clients add a branch for each local transaction.
     @Limit(of = "branches of a transaction of the kind AT, as all of Seata are")
     public static final int AT_BRANCHES_MAX = 10_000;
 
-    /// How many transactions that are over are kept; the oldest ones are deleted.
+    /// The maximum number of finished transactions that are kept. Beyond it, the oldest are deleted
+    /// early.
     @Limit(of = "finished transactions that are kept", beyond = "the oldest ones are deleted")
     public static final int OVER_MAX = 20_000;
 
-    /// Row locks stay until their transaction is deleted. With more of them, those that are over are
-    /// deleted at once, the oldest first: members have all keys in memory.
+    /// The number of row locks above which finished transactions are deleted early, oldest first. A
+    /// lock's row stays until its transaction is deleted, and members keep all keys in memory.
     @Limit(of = "row locks of all transactions")
     public static final int LOCKS_MAX = 200_000;
 
@@ -57,7 +59,8 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
         return new TransactionRequest.Done(keys.revision());
     }
 
-    /// What ends transactions is possible while there is no space for new ones.
+    /// Returns whether a request adds data. Requests that only finish transactions do not count, so
+    /// they still work while the store is full.
     @Override
     protected boolean takesSpace(TransactionRequest request) {
         return request.operations().stream()
@@ -66,7 +69,7 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
                         || each instanceof TransactionOperation.ReplaceInput);
     }
 
-    /// Describes the first operation that an operator has sent.
+    /// Returns the audit record for the first operator action of a request, or null if it has none.
     @Override
     protected @Nullable AuditAction auditOf(TransactionRequest request) {
         return request.operations().stream()
@@ -101,7 +104,8 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
     @Override
     protected List<RangePermission> permissionsOf(TransactionRequest request, KeyspaceView keys) {
         var reader = new TransactionReader(keys);
-        // Operations of the same request may follow on a new transaction.
+        // Remember the applications of new transactions, because later operations of the same request may refer to
+        // them.
         var applications = new TreeMap<String, String>();
         return request.operations().stream()
                 .flatMap(operation -> permissions(operation, reader, applications))
@@ -119,7 +123,7 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
             applications.put(id, begin.application());
         }
         var existing = reader.find(id);
-        // One that does not exist needs none: the request is refused.
+        // An operation on a transaction that does not exist needs no permission, because it is refused anyway.
         var changes = Stream.concat(
                         Stream.ofNullable(applications.get(id)),
                         Stream.ofNullable(existing == null ? null : existing.application()))
@@ -137,14 +141,15 @@ public final class TransactionsModule extends TypedStateMachine<TransactionReque
             return Stream.of(new RangePermission(Access.READ, KeyRange.single(key)));
         }
         if (target.startsWith(BranchCall.TOPIC)) {
-            // As to send a message there.
+            // Require the same permission as for sending a message to the topic.
             var key = Bytes.utf8("topic/" + target.substring(BranchCall.TOPIC.length()));
             return Stream.of(new RangePermission(Access.WRITE, KeyRange.single(key)));
         }
         return Stream.empty();
     }
 
-    /// Returns the calls that an operation asks for.
+    /// Returns the calls that an operation defines: its check call, and the calls of the branches
+    /// that it adds.
     private static Stream<BranchCall> calls(TransactionOperation operation) {
         BranchCall check = operation instanceof TransactionOperation.Begin begin ? begin.check() : null;
         return Stream.concat(Stream.ofNullable(check), specs(operation).flatMap(TransactionsModule::calls));

@@ -20,13 +20,14 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/// Programs that run one transaction after another, and stop in the middle of some.
+/// Simulates applications that run one transaction after another, and that abandon some
+/// transactions halfway.
 final class Applications {
     private static final long SECOND = 1_000_000_000L;
     private static final RetryPolicy RETRY = new RetryPolicy(100, 1_000, 3, 0);
     private static final RetryPolicy IMPATIENT = new RetryPolicy(100, 1_000, 3, 3);
 
-    /// How often a request with an unknown outcome is sent.
+    /// The maximum number of times that a request with an unknown outcome is sent.
     private static final int ATTEMPTS_MAX = 4;
 
     private static final int ROWS = 4;
@@ -49,7 +50,7 @@ final class Applications {
         pause(client, scheduler.randomness().of("transactions", client));
     }
 
-    /// Stops to begin transactions.
+    /// If true, the applications begin no more transactions.
     boolean isClosed;
 
     private void pause(int client, RandomGenerator random) {
@@ -60,7 +61,7 @@ final class Applications {
         });
     }
 
-    /// One transaction of a program.
+    /// One transaction of one simulated application.
     private final class Run {
         private final int client;
         private final RandomGenerator random;
@@ -115,8 +116,9 @@ final class Applications {
             });
         }
 
-        /// Sends a request until its outcome is known. The program gives up if it is refused, stops, or
-        /// never learns it.
+        /// Sends a request, and retries while its outcome is unknown. The application abandons the
+        /// transaction if the request is refused, if the outcome stays unknown, or at random to
+        /// simulate a crash.
         private void send(TransactionOperation operation, Consumer<ModuleResponse> then) {
             if (random.nextInt(40) == 0) {
                 end();
@@ -171,7 +173,7 @@ final class Applications {
                             : SimulatedTransaction.Sender.COMMITTED;
                 }
                 if (random.nextInt(3) == 0) {
-                    // The cluster has to ask.
+                    // Do not report the decision, so that the cluster has to ask for it.
                     end();
                 } else {
                     decide(transaction.sender == SimulatedTransaction.Sender.COMMITTED);

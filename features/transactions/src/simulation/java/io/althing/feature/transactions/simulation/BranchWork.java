@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a participant has in its own database about one branch.
+/// The state of one branch in the database of a simulated participant.
 final class BranchWork {
     final String name;
 
-    /// The steps of a saga that must be done before.
+    /// The saga steps that must be done before this step.
     final List<BranchWork> before;
 
     final List<BranchWork> after = new ArrayList<>();
 
-    /// The rows that it changes, with who changed them before.
+    /// The rows that this branch changes, each with its previous writer.
     final SortedMap<String, String> rows = new TreeMap<>();
 
-    /// The step of a saga, `try` of TCC, the change of rows, or the delivery of a message has had its
-    /// effect.
+    /// Whether the branch's work has taken effect: its saga step, TCC `try`, change of rows, or
+    /// message delivery.
     boolean isDone;
 
     boolean isConfirmed;
@@ -26,7 +26,8 @@ final class BranchWork {
     /// Whether the application knows that the transaction has this branch.
     boolean isAdded;
 
-    /// The effect was undone; or there was none, and a late one is refused.
+    /// Whether the backward call has arrived. It has undone the work, or it makes the participant
+    /// refuse the work if that arrives later.
     boolean isUndone;
 
     BranchWork(String name, List<BranchWork> before) {

@@ -29,7 +29,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A [TransactionWorkload] on a simulated cluster.
+/// Runs a [TransactionWorkload] on a simulated cluster.
 public final class ClusterTransactions implements TransactionMembers, Workload {
     private static final long SECOND = 1_000_000_000L;
     private static final CoordinatorSettings SETTINGS = new CoordinatorSettings(
@@ -46,12 +46,12 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
     private final StateMachineModules modules = Features.stateMachines();
     private final int clients;
 
-    /// By member: when it has last told its applications to delete undo logs.
+    /// For each member, the time at which it last told its applications to delete undo logs.
     private final Map<Long, Long> deletionNanos = new HashMap<>();
 
     private long calmNanos;
 
-    /// @param clients how many applications; 0 for no transactions
+    /// @param clients the number of applications; 0 turns this workload off
     public ClusterTransactions(
             SimScheduler simScheduler, SimCluster cluster, RequestRecorder requestRecorder, int clients) {
         this.clients = clients;
@@ -89,7 +89,7 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
         workload.start(clients);
     }
 
-    /// Lets all transactions end.
+    /// Stops beginning transactions and injecting faults, so that all transactions can finish.
     @Override
     public void calm() {
         calmNanos = scheduler.nowNanos();
@@ -103,7 +103,8 @@ public final class ClusterTransactions implements TransactionMembers, Workload {
                         && cluster.leader().stream().allMatch(leader -> workload.isOver(reader(leader)));
     }
 
-    /// Applications can be connected to any member, so each must go on to tell them.
+    /// Returns whether every running member has requested the deletion of undo logs since the
+    /// faults ended. Each must do so, because applications can be connected to any member.
     private boolean areUndoLogsDeleted() {
         boolean isDone =
                 cluster.up().stream().allMatch(each -> deletionNanos.getOrDefault(each.id.value(), 0L) > calmNanos);

@@ -35,8 +35,10 @@ public final class CommitCommand {
         }
     }
 
-    /// @param arguments names of scenarios; none for all
-    /// @return 0, or 2 for wrong arguments
+    /// Runs scenarios, and prints their traces.
+    ///
+    /// @param arguments the names of the scenarios; empty to run all
+    /// @return the exit code: 0, or 2 for wrong arguments
     public int run(List<String> arguments) {
         var all = List.of(Scenario.values());
         var chosen = arguments.isEmpty()
@@ -86,7 +88,8 @@ public final class CommitCommand {
                 waitedNanos / 1e9);
     }
 
-    /// Without the requests to members, which the other lines describe.
+    /// Returns a listener that omits the clients' requests to members, because the other lines of
+    /// the trace describe them.
     private static TraceListener withoutRequests(TraceListener traceListener) {
         return (atNanos, traceKind, who, what) -> {
             if (!who.startsWith("client")) {

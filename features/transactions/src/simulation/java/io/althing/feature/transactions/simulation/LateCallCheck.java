@@ -12,12 +12,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Checks that no pass of a coordinator calls a participant for a transaction that had ended before the
-/// pass began. A deposed leader would do that, however long ago the work was undone, and the participant
-/// may have deleted its barrier since.
+/// Checks that no pass of a coordinator calls a participant for a transaction that had ended before
+/// the pass began. A deposed leader could make such a call long after the work was undone, when the
+/// participant may already have deleted its barrier.
 ///
-/// A pass that began earlier may make the call, and any call may arrive late: the confirmation of
-/// leadership promises only a state that has all that was committed when it was requested.
+/// A pass that began earlier may make the call, and any call may arrive late. Confirming leadership
+/// guarantees only that the state includes everything that was committed when the confirmation was
+/// requested.
 final class LateCallCheck {
     private static final long LOOK_NANOS = 100_000_000L;
 
@@ -27,7 +28,8 @@ final class LateCallCheck {
     /// Transactions that were proposed, and have not been seen to end.
     private final Set<String> open = new TreeSet<>();
 
-    /// A time at which a member had applied the end of each of the others, so that it was committed.
+    /// For each ended transaction, a time at which a member had applied its end, so that the end
+    /// was committed by then.
     private final Map<String, Long> endedNanos = new TreeMap<>();
 
     private boolean isLooking;
@@ -57,7 +59,10 @@ final class LateCallCheck {
         scheduler.after(LOOK_NANOS, this::look);
     }
 
-    /// @throws AssertionError if the call that a member begins now is late
+    /// Checks a call that a member is starting now.
+    ///
+    /// @throws AssertionError if the call's transaction had ended before the member's current pass
+    ///     began
     void check(SimMember member, DueCall call) {
         long passNanos = member.passBeganNanos(TransactionCoordinator.CALLS.name());
         long lateNanos = passNanos - endedNanos.getOrDefault(call.transaction(), passNanos);

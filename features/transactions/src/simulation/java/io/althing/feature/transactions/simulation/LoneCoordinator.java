@@ -6,8 +6,8 @@ import io.althing.simulation.run.TraceListener.TraceKind;
 import io.althing.simulation.script.Randomness;
 import java.util.List;
 
-/// Two-phase and three-phase commit as in textbooks: one coordinator on one machine, and the accounts
-/// of a transfer in two databases.
+/// Simulates textbook two-phase and three-phase commit: a single coordinator on one machine, and a
+/// transfer between accounts in two databases.
 final class LoneCoordinator {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
@@ -20,9 +20,10 @@ final class LoneCoordinator {
 
     enum State {
         WORKING,
-        /// Has voted yes, and holds its row locks.
+        /// The participant has voted yes, and holds its row locks.
         PREPARED,
-        /// Knows that all have voted yes. Only in three-phase commit.
+        /// The participant knows that all have voted yes. This state exists only in three-phase
+        /// commit.
         PRE_COMMITTED,
         COMMITTED,
         ROLLED_BACK
@@ -31,7 +32,7 @@ final class LoneCoordinator {
     enum Fault {
         /// The coordinator crashes after all have voted, and is repaired a minute later.
         CRASH,
-        /// The coordinator's second message reaches only one of the two in time.
+        /// The coordinator's second message reaches only one of the two participants in time.
         DELAY
     }
 
@@ -62,7 +63,9 @@ final class LoneCoordinator {
         this.fault = fault;
     }
 
-    /// @param lockedNanos how long rows were locked at most
+    /// The final states of the two participants.
+    ///
+    /// @param lockedNanos the longest time for which rows were locked
     record Result(State first, State second, long lockedNanos) {
         boolean isAtomic() {
             return first == second;
@@ -109,7 +112,8 @@ final class LoneCoordinator {
         }
     }
 
-    /// The second participant gets the message late.
+    /// Delivers a message to a participant. With the fault `DELAY`, the second participant gets it
+    /// late.
     private void deliver(Participant participant, Runnable message) {
         if (fault == Fault.DELAY && participant.equals(participants.getLast())) {
             scheduler.trace(TraceKind.FAULT, "network", "delays the message to " + participant.name + " by 5 s");

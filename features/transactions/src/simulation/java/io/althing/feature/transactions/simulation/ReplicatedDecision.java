@@ -32,8 +32,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// A transfer on three simulated members with the production code. The leader fails right after the
-/// decision, before it has told a participant.
+/// Simulates a transfer on three members that run the production code. The leader fails right after
+/// the decision, before it has called any participant.
 public final class ReplicatedDecision {
     private static final long SECOND = 1_000_000_000L;
     private static final String ID = "transfer";
@@ -46,8 +46,8 @@ public final class ReplicatedDecision {
     private final ReplicaCheck replicas;
     private boolean isDecided;
 
-    /// @param isCutOff whether the leader loses its connections and keeps running, rather than
-    ///     crash
+    /// @param isCutOff true if the leader loses its connections and keeps running; false if it
+    ///     crashes
     public ReplicatedDecision(TraceListener traceListener, boolean isCutOff) {
         this.scheduler = new SimScheduler(new Randomness(1), traceListener);
         var conditions = new SimConditions(
@@ -87,7 +87,7 @@ public final class ReplicatedDecision {
         this.members = new ClusterTransactions(scheduler, cluster, recorder, 0);
         this.participants = members.workload.participants;
         cluster.addProvider(new SimMember.Provider() {
-            // No call leaves the first leader before it fails.
+            // Swallow the calls of the first leader, so that none gets out before it fails.
             @Override
             public <T> @Nullable T provide(Class<T> type, SimMember member) {
                 ParticipantCaller silent = _ -> new CompletableFuture<>();
@@ -137,7 +137,7 @@ public final class ReplicatedDecision {
         }
     }
 
-    /// Also traces who leads.
+    /// Checks the replicas after each event, which also traces changes of the leader.
     private void afterEvent() {
         cluster.members().stream().filter(SimMember::takeHasRun).forEach(replicas::check);
     }
@@ -153,7 +153,8 @@ public final class ReplicatedDecision {
                 ID, TransactionKind.TCC, "bank", 60_000, RetryPolicy.DEFAULT, null, branches, false));
     }
 
-    /// A new cluster accepts transactions only after a moment, so this tries again.
+    /// Sends an operation, and retries until it succeeds, because a new cluster does not accept
+    /// requests immediately.
     private void send(TransactionOperation operation) {
         members.write(1, operation, response -> {
             if (!(response instanceof TransactionRequest.Done)) {

@@ -9,18 +9,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/// Services with a database each. Each executes a call in one local transaction with a barrier, as
-/// users of Althing do it. A call that must never come, or comes in a wrong order, is an error.
+/// Simulates participants that each have a database. Each executes a call in one local transaction
+/// with a barrier, as real participants should. A call that must never arrive, or that arrives in a
+/// wrong order, fails the simulation.
 final class SimParticipants {
     private final SortedMap<String, SimulatedTransaction> transactions = new TreeMap<>();
 
-    /// Who has changed each row last.
+    /// For each row, the branch that changed it last.
     private final SortedMap<String, String> rows = new TreeMap<>();
 
     private final RandomGenerator random;
     private long executed;
 
-    /// The share of steps that are refused.
+    /// The fraction of saga steps and tries that are refused.
     double refusals;
 
     SimParticipants(RandomGenerator random) {
@@ -106,9 +107,9 @@ final class SimParticipants {
         work.isUndone = true;
     }
 
-    /// Does the work of a branch on behalf of the application: `try`, or a change of rows.
+    /// Does the first phase of a branch on behalf of the application: a `try`, or a change of rows.
     ///
-    /// @return whether it has had its effect
+    /// @return whether the work has taken effect
     boolean begin(SimulatedTransaction transaction, BranchWork work) {
         executed++;
         if (work.isUndone || random.nextDouble() < refusals) {
@@ -129,8 +130,8 @@ final class SimParticipants {
         return transaction.id + "/" + work.name;
     }
 
-    /// The sender of a message that is asked before it has committed cannot do so any more, or asks to
-    /// be asked later.
+    /// Answers a check call. A sender that has not committed yet either rolls back for good, or
+    /// asks to be checked again later.
     private CallOutcome.Kind answer(SimulatedTransaction transaction) {
         if (transaction.sender == SimulatedTransaction.Sender.UNDECIDED && random.nextBoolean()) {
             return CallOutcome.Kind.FAILED;

@@ -22,7 +22,7 @@ final class SimulatedCalls {
     private final RandomGenerator random;
     private final Map<String, Long> downUntilNanos = new TreeMap<>();
 
-    /// The share of calls with each fault.
+    /// The probability of each kind of fault for a call.
     double faults;
 
     SimulatedCalls(SimScheduler scheduler, SimParticipants participants) {
@@ -31,7 +31,8 @@ final class SimulatedCalls {
         this.random = scheduler.randomness().of("calls", 0);
     }
 
-    /// Returns an outcome that never completes if the request or its answer is lost.
+    /// Carries a call to its participant. The returned future never completes if the request or its
+    /// answer is lost.
     CompletableFuture<CallOutcome> call(long member, DueCall call) {
         var outcome = new CompletableFuture<CallOutcome>();
         long travelNanos = random.nextLong(SECOND / 50);

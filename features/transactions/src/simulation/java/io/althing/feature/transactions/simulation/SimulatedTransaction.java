@@ -16,12 +16,12 @@ final class SimulatedTransaction {
     final String id;
     final TransactionKind kind;
 
-    /// By name, in the order of registration.
+    /// The branches by name, which is also their order of registration.
     final SortedMap<String, BranchWork> branches = new TreeMap<>();
 
     Sender sender = Sender.UNDECIDED;
 
-    /// The decisions that were confirmed to the application.
+    /// Whether the cluster has confirmed a commit, or a rollback, to the application.
     boolean isCommitConfirmed;
 
     boolean isRollbackConfirmed;

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/// Transactions of several applications, and the calls to their participants. See [SimParticipants] for
-/// what is checked during a run, and [#check] for the rest.
+/// Runs the transactions of several simulated applications, and the calls to their participants.
+/// [SimParticipants] checks each call during a run, and [#check] checks the final state.
 public final class TransactionWorkload {
     private static final int FIRST_CLIENT = 401;
     private static final double REFUSALS = 0.08;
@@ -23,14 +23,14 @@ public final class TransactionWorkload {
     private final Applications applications;
     private final SimulatedCalls calls;
 
-    /// @param pauseNanosMax between two transactions of an application
+    /// @param pauseNanosMax the longest pause between two transactions of one application
     public TransactionWorkload(SimScheduler simScheduler, TransactionMembers members, long pauseNanosMax) {
         this.participants = new SimParticipants(simScheduler.randomness().of("participants", 0));
         this.applications = new Applications(simScheduler, members, participants, pauseNanosMax);
         this.calls = new SimulatedCalls(simScheduler, participants);
     }
 
-    /// @param clients how many applications
+    /// Starts the given number of applications, and turns on refusals and faults.
     public void start(int clients) {
         participants.refusals = REFUSALS;
         calls.faults = FAULTS;
@@ -44,7 +44,7 @@ public final class TransactionWorkload {
         return calls.call(member, call);
     }
 
-    /// From now on no transaction begins, and all calls succeed.
+    /// Stops beginning transactions, and lets all calls succeed from now on.
     public void calm() {
         applications.isClosed = true;
         participants.refusals = 0;
@@ -91,7 +91,7 @@ public final class TransactionWorkload {
     private static boolean isFinished(SimulatedTransaction transaction, BranchWork work, Branch branch) {
         return switch (transaction.kind) {
             case SAGA, SEATA_SAGA, MESSAGE -> work.hasEffect();
-            // An application may do without a participant that has refused.
+            // An application may commit without a participant that has refused.
             case TCC, XA, AT -> work.hasEffect() ? work.isConfirmed : branch.state() == BranchState.SKIPPED;
         };
     }

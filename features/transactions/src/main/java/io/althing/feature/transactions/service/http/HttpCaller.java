@@ -17,8 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-/// Calls participants with `POST` to their URL. The body is the input; headers say which call it is.
-/// Redirects are not followed: they could lead to addresses that are not allowed.
+/// Calls participants with a `POST` to their URL. The body is the input of the branch, and headers
+/// identify the call. Redirects are not followed, because they could lead to addresses that are not
+/// allowed.
 public final class HttpCaller implements ParticipantCaller {
     private static final int ANSWER_LENGTH_MAX = 200;
     private static final int CONFLICT = 409;
@@ -75,13 +76,15 @@ public final class HttpCaller implements ParticipantCaller {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 
-    /// Many servers accept JSON only if it is declared.
+    /// Guesses the content type from the first byte, because many servers accept JSON only if it is
+    /// declared.
     private static String contentType(Bytes input) {
         byte first = input.array()[0];
         return first == '{' || first == '[' ? "application/json" : "application/octet-stream";
     }
 
-    /// Headers have ASCII only: everything else is percent-encoded, so that two names never look the same.
+    /// Percent-encodes a header value. Everything except visible ASCII is encoded, and so is `%`,
+    /// so that two different names never look the same.
     static String encoded(String text) {
         var out = new StringBuilder(text.length());
         for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
@@ -118,7 +121,7 @@ public final class HttpCaller implements ParticipantCaller {
                 : CallOutcomes.failed(description);
     }
 
-    /// The beginning, on one line.
+    /// Returns the beginning of a body as a single line of text.
     private static String text(byte[] body) {
         String text = new String(body, 0, Math.min(body.length, ANSWER_LENGTH_MAX), StandardCharsets.UTF_8);
         return text.replaceAll("[\\p{Cntrl}\\s]+", " ").strip();

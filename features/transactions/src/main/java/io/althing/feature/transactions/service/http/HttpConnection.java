@@ -21,9 +21,11 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One connection, which has one exchange at a time. Only for its event loop.
+/// One HTTP connection to a participant, which carries one request at a time. Use it only on its
+/// event loop.
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
-    /// Less than the 5 s after which some servers close idle connections.
+    /// How long an idle connection stays open. This is less than the 5 s after which some servers
+    /// close idle connections.
     private static final int IDLE_SECONDS = 3;
 
     private final Channel channel;
@@ -32,7 +34,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private @Nullable Future<?> idleTimeout;
     private @Nullable Exchange exchange;
 
-    /// A request that was sent, with the response so far.
+    /// A request that was sent, with the part of its response that has arrived.
     private static final class Exchange {
         final CompletableFuture<HttpAnswer> answer;
         final @Nullable Runnable sendAgain;
@@ -55,8 +57,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         this.connections = connections;
     }
 
-    /// @param sendAgain for a connection that was idle: called if the server closed it before it
-    ///     responded, perhaps before it read the request
+    /// Sends a request on this connection.
+    ///
+    /// @param sendAgain the retry action if this connection is being reused, and otherwise null. It
+    ///     runs if the connection closes before a response arrives, because the server may have
+    ///     closed it before it read the request
     void send(FullHttpRequest request, CompletableFuture<HttpAnswer> answer, @Nullable Runnable sendAgain) {
         if (idleTimeout != null) {
             idleTimeout.cancel(false);
@@ -65,7 +70,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         exchange = sent;
         Background.logFailure(answer.whenComplete((_, _) -> channel.eventLoop().execute(() -> {
             if (sent.equals(exchange)) {
-                // Its time is up.
+                // The answer was completed elsewhere, by a timeout for example, so abort the request.
                 Channels.close(channel);
             }
         })));
@@ -85,7 +90,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         if (part instanceof HttpResponse response) {
-            // 1xx precedes the response.
+            // A 1xx response only precedes the real response, so ignore it.
             current.response = response.status().codeClass() == HttpStatusClass.INFORMATIONAL ? null : response;
         }
         if (current.response == null) {

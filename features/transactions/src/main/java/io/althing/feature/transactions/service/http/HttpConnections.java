@@ -27,11 +27,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// HTTP/1.1 connections to participants. They stay open for a moment, because the next call often goes
-/// to the same one. Any thread.
+/// A pool of HTTP/1.1 connections to participants. Connections stay open for a few seconds, because
+/// the next call often goes to the same participant. Thread-safe.
 ///
-/// The JDK's client would look up the host again, and could connect to another address than the one that
-/// is allowed.
+/// The JDK's HTTP client is not used, because it would resolve the host again and could connect to
+/// an address that is not allowed.
 public final class HttpConnections {
     private static final int CONNECT_MILLIS_MAX = 10_000;
     private static final int HTTP_PORT = 80;
@@ -40,14 +40,17 @@ public final class HttpConnections {
     private final ParticipantAddresses addresses;
     private final OutboundThreads threads;
 
-    /// Connections without a call. Only for the event loop.
+    /// The idle connections, by peer. Accessed only on the event loop.
     private final Map<Peer, Deque<HttpConnection>> idle = new HashMap<>();
 
-    /// Guarded by this. Loading the trusted certificates takes long.
+    /// The TLS context. It is created on first use, because loading the trusted certificates is
+    /// slow.
     @GuardedBy("this")
     private @Nullable SslContext tls;
 
-    /// @param address the one that was allowed
+    /// The destination of a connection, and the key of the pool.
+    ///
+    /// @param address the resolved address, which was checked against the allowed networks
     record Peer(
             String host,
             InetSocketAddress address,
@@ -58,11 +61,11 @@ public final class HttpConnections {
         this.addresses = addresses;
     }
 
-    /// Sends a request. Nothing is sent once the answer is complete, and a connection that waits for it is
-    /// closed then.
+    /// Sends a request, and completes `answer` with the response. If the caller completes `answer`
+    /// first, nothing more is sent, and a connection that is waiting for the response is closed.
     ///
-    /// @param request made for each attempt: a connection that the server closed before it read the
-    ///     request is replaced
+    /// @param request creates the request for each attempt. There is a further attempt if the
+    ///     server closes a reused connection before it responds
     void send(URI uri, Supplier<FullHttpRequest> request, CompletableFuture<HttpAnswer> answer) {
         boolean isEncrypted = "https".equals(uri.getScheme());
         int defaultPort = isEncrypted ? HTTPS_PORT : HTTP_PORT;
@@ -125,12 +128,12 @@ public final class HttpConnections {
                 .connect(peer.address());
     }
 
-    /// Keeps a connection for the next call. On the event loop.
+    /// Returns a connection to the pool. Call this on the event loop.
     void keep(Peer peer, HttpConnection connection) {
         idle.computeIfAbsent(peer, _ -> new ArrayDeque<>()).addLast(connection);
     }
 
-    /// Forgets a connection that was closed. On the event loop.
+    /// Removes a closed connection from the pool. Call this on the event loop.
     void remove(Peer peer, HttpConnection connection) {
         idle.computeIfPresent(peer, (_, connections) -> {
             connections.remove(connection);

@@ -22,24 +22,24 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Calls `Participant.Execute` of programs that serve gRPC. Any thread.
+/// Calls `Participant.Execute` on participants that are gRPC servers. Thread-safe.
 public final class GrpcCaller implements ParticipantCaller, AutoCloseable {
     private static final int CHANNELS_MAX = 256;
     private static final int IDLE_SECONDS = 30;
 
-    /// A result of 64 KiB and some text.
+    /// The size limit of a response, which allows for a result of 64 KiB and some text.
     private static final int RESPONSE_BYTES_MAX = 128 << 10;
 
     private final ParticipantAddresses addresses;
     private final boolean isEncrypted;
 
-    /// Guarded by this. The one that was used longest ago is first.
+    /// The open channels, least recently used first.
     @GuardedBy("this")
     private final Map<Peer, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
 
     private record Peer(String authority, InetAddress address, int port) {}
 
-    /// @param isEncrypted for `grpcs://` rather than `grpc://`
+    /// @param isEncrypted true to call `grpcs://` targets with TLS, false to call `grpc://` targets
     public GrpcCaller(ParticipantAddresses addresses, boolean isEncrypted) {
         this.addresses = addresses;
         this.isEncrypted = isEncrypted;
@@ -91,7 +91,7 @@ public final class GrpcCaller implements ParticipantCaller, AutoCloseable {
         if (channels.size() > CHANNELS_MAX) {
             var oldest = channels.entrySet().iterator().next();
             channels.remove(oldest.getKey());
-            // Its calls continue.
+            // This shutdown lets the channel's running calls finish.
             oldest.getValue().shutdown();
         }
         return channel;

@@ -26,11 +26,11 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/// Sends the inputs of transactions to topics. So a message of an outbox, or one whose sender is asked,
-/// can go to a topic.
+/// Makes calls to `topic:` targets by publishing the branch's input as a message. In this way a
+/// saga step or a transactional message can go to a topic.
 ///
-/// The permission was checked when the branch was added. A repeated call has no effect: the cluster
-/// knows the id of the branch as that of the request.
+/// The permission was checked when the branch was added. A repeated call has no effect, because the
+/// messaging feature deduplicates it by a producer name that is derived from the branch.
 final class TopicCaller implements ParticipantCaller {
     private static final int PRODUCER_HASH_BYTES = 16;
 
@@ -64,7 +64,8 @@ final class TopicCaller implements ParticipantCaller {
                         failure -> CallOutcomes.failed(RequestErrors.of(failure).getMessage()));
     }
 
-    /// The message counts as stored bytes of the user who has begun the transaction.
+    /// Returns the account that is charged for the stored message: that of the user who began the
+    /// transaction.
     private long account(DueCall due) {
         StoreView store = context.member().store();
         if (!store.auth().isEnabled()) {
@@ -78,10 +79,12 @@ final class TopicCaller implements ParticipantCaller {
         });
     }
 
-    /// Returns the name by which the cluster recognises a repetition. No other branch may have it, or its message
-    /// would be dropped: users choose the ids, which can contain slashes and are free again after their deletion.
+    /// Returns the producer name by which a repeated call is recognised. If another branch had the
+    /// same name, its message would be dropped. Users choose the ids, which can contain slashes and
+    /// can be reused after deletion, so the name is a hash that also covers the application and the
+    /// target.
     private static String producer(DueCall due) {
-        // No name has a line break.
+        // The separator is unambiguous, because no name contains a line break.
         String branch = String.join(
                 "\n",
                 due.application(),
@@ -96,7 +99,8 @@ final class TopicCaller implements ParticipantCaller {
         }
     }
 
-    /// Consumers recognise repetitions by the id, so each step of a saga needs its own.
+    /// Returns the id of the message. Consumers detect duplicates by this id, so each step of a
+    /// saga gets its own.
     private static String id(DueCall due) {
         if (due.kind() == TransactionKind.MESSAGE) {
             return due.transaction();

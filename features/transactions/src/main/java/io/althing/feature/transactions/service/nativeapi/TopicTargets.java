@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/// Refuses a branch whose topic does not accept its message. A stored branch cannot be corrected,
-/// so its call would be repeated for ever. A topic that is missing or full is no reason: the call
-/// succeeds once an operator has changed that.
+/// Rejects a branch whose target topic does not accept its type of message. A stored branch cannot
+/// be corrected, so its call would be retried forever. A missing or full topic is not rejected,
+/// because the call succeeds once an operator has fixed that.
 final class TopicTargets {
     private final MessagingAccess access;
 
@@ -22,7 +22,8 @@ final class TopicTargets {
         this.access = access;
     }
 
-    /// Fails with `INVALID_ARGUMENT`. Reads nothing if no branch goes to a topic.
+    /// Checks the branches. The future fails with `INVALID_ARGUMENT` if a topic does not accept a
+    /// branch's message. Reads nothing if no branch goes to a topic.
     CompletableFuture<?> check(Caller caller, List<BranchSpec> branches) {
         List<BranchCall> calls = branches.stream()
                 .map(BranchSpec::forward)
@@ -42,7 +43,7 @@ final class TopicTargets {
         String name = call.target().substring(BranchCall.TOPIC.length());
         var topic = reader.topic(name);
         boolean hasKey = !call.orderKey().isEmpty();
-        // A caller without permission learns nothing here: its write is refused.
+        // Reveal nothing about the topic to a caller without permission. Its write is refused later anyway.
         if (topic != null
                 && access.mayWrite(caller, name)
                 && !topic.accepts(hasKey ? TopicType.ORDERED : TopicType.NORMAL)) {

@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Describes transactions at one state for a caller.
+/// Builds the API's descriptions and lists of transactions for one caller, from one view of the
+/// state.
 final class TransactionDescriptions {
     private static final int LIST_DEFAULT = 100;
     private static final int LIST_MAX = 1_000;
@@ -32,7 +33,8 @@ final class TransactionDescriptions {
 
     private static final int LOCKS_SHOWN = 100;
 
-    /// Clients accept responses of 4 MiB.
+    /// The limit for the inputs, results and locks in one description. It keeps the response below
+    /// the 4 MiB that clients accept.
     private static final int DATA_BYTES_MAX = 2 << 20;
 
     private final TransactionAccess access;

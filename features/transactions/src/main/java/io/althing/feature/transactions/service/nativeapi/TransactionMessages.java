@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Conversion between the messages of the API and the transaction log. An invalid message is an
-/// [IllegalArgumentException].
+/// Converts between the protobuf messages of the API and the types of the transaction log. An
+/// invalid message causes an [IllegalArgumentException].
 final class TransactionMessages {
     private static final int CALL_TIMEOUT_MILLIS = 10_000;
     private static final long TIMEOUT_MILLIS = 60_000;
@@ -34,7 +34,9 @@ final class TransactionMessages {
 
     private TransactionMessages() {}
 
-    /// @param id for a request without one
+    /// Converts a request into the operation that begins a transaction.
+    ///
+    /// @param id the transaction id to use if the request has none
     static TransactionOperation.Begin begin(BeginTransactionRequest request, String id) {
         RequiredField.check(request.hasKind(), "kind", "SAGA, TCC, XA or MESSAGE");
         var kind = kind(request.getKind());
@@ -101,7 +103,8 @@ final class TransactionMessages {
                 List.of());
     }
 
-    /// A topic can neither undo a step nor answer a check: such a call would be repeated for ever.
+    /// Converts a backward call or a check, and rejects a topic as its target. A topic can neither
+    /// undo a step nor answer a check, so the call would be retried forever.
     private static BranchCall callWithoutTopic(io.althing.api.v1.BranchCall wire) {
         if (wire.getTarget().startsWith(BranchCall.TOPIC)) {
             throw new IllegalArgumentException("only forward calls can go to \"" + wire.getTarget()
@@ -128,7 +131,8 @@ final class TransactionMessages {
                 target, wire.getAction(), or(wire.getTimeoutMillis(), CALL_TIMEOUT_MILLIS), wire.getOrderKey());
     }
 
-    /// Once a transaction is decided, a target that cannot be called would be repeated for ever.
+    /// Rejects a URL that can never be called. Once the transaction is decided, such a call would
+    /// be retried forever.
     private static void checkUrl(String target) {
         var uri = URI.create(target);
         if (uri.getHost() == null) {
@@ -229,7 +233,10 @@ final class TransactionMessages {
         return (check == null ? summary : summary.setCheck(message(check))).build();
     }
 
-    /// @param timeoutMillis what is left of the call's timeout
+    /// Converts a due call into the message that a participant receives.
+    ///
+    /// @param call the number by which a connected worker's answer refers to this call
+    /// @param timeoutMillis the remaining part of the call's timeout
     static ParticipantCall message(DueCall due, long call, int timeoutMillis) {
         var message = ParticipantCall.newBuilder()
                 .setCall(call)

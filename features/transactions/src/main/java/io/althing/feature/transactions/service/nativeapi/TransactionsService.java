@@ -53,7 +53,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// althing.v1.Transactions.
+/// Implements the gRPC service `althing.v1.Transactions`.
 public final class TransactionsService extends TransactionsGrpc.TransactionsImplBase
         implements MetricsSource, AutoCloseable {
     private static final int WAIT_MILLIS_MAX = 60_000;
@@ -67,9 +67,10 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
     private final List<Runnable> connections;
     private final WaitingCallMetrics waitingCallMetrics = new WaitingCallMetrics();
 
-    /// Makes participants available to the coordinator: those of HTTP and gRPC, and connected programs.
+    /// Creates the service, and registers the callers for HTTP, gRPC, worker and topic targets with
+    /// the coordinator.
     ///
-    /// @param participantNetworks where HTTP and gRPC participants may be
+    /// @param participantNetworks the networks in which HTTP and gRPC participants may be called
     public TransactionsService(ProtocolContext context, TargetNetworks participantNetworks) {
         this.context = context;
         this.access = new TransactionAccess(context);
@@ -103,7 +104,10 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
                 .build());
     }
 
-    /// @param operation makes it from the request, and throws an exception if the request is not valid
+    /// Executes the single operation of a call, and responds with its revision.
+    ///
+    /// @param operation builds the operation from the request, and throws if the request is not
+    ///     valid
     private void change(StreamObserver<TransactionChangeResponse> call, Supplier<TransactionOperation> operation) {
         respond(call, caller -> {
             var change = operation.get();
@@ -136,7 +140,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
                     .filter(Objects::nonNull)
                     .forEach(addresses::check);
         } catch (IllegalArgumentException refusal) {
-            // Only a caller who is logged in learns which networks are allowed.
+            // Authenticate before reporting this error, because it reveals which networks are allowed.
             return access.read(caller, _ -> refusal).thenCompose(CompletableFuture::failedFuture);
         }
         return response(
@@ -229,7 +233,7 @@ public final class TransactionsService extends TransactionsGrpc.TransactionsImpl
                 }));
         waiting.setTimeout(
                 Math.min(request.getWaitMillis(), WAIT_MILLIS_MAX), () -> respond.accept(Consistency.LINEARIZABLE));
-        // After this read, the member's own state has all that was committed before the call.
+        // After this linearizable read, the local state contains everything that was committed before the call.
         Background.logFailure(access.read(caller, reader -> access.find(reader, caller, id))
                 .whenComplete((found, failure) -> {
                     if (failure != null || found.state().isOver()) {

@@ -17,14 +17,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One call of `Transactions.Participate`: a program that executes calls. A call counts against its
-/// concurrency until it responds, even after the timeout: it is still busy.
+/// Serves one `Transactions.Participate` stream, on which a connected program (a worker) executes
+/// calls. A call counts against the worker's concurrency until the worker responds, even after its
+/// timeout, because the worker is still busy.
 ///
-/// [Workers] calls it with its own lock held, so nothing here calls [Workers] with this lock.
+/// Lock order: [Workers] calls this class while holding its own lock, so this class must never call
+/// [Workers] while holding this object's lock.
 final class WorkerStream implements StreamObserver<ParticipateRequest> {
     private static final int CONCURRENCY = 16;
 
-    /// A program that never responds keeps so many calls in this member's memory.
+    /// The highest concurrency that a worker can request. It bounds the calls that a worker which
+    /// never responds keeps in this member's memory.
     private static final int CONCURRENCY_MAX = 256;
 
     private final Workers workers;
@@ -32,7 +35,6 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
     private final ServerCallStreamObserver<ParticipateResponse> out;
     private volatile String name = "";
 
-    // Guarded by this, as all fields below.
     @GuardedBy("this")
     private final Map<Long, WorkerCall> running = new HashMap<>();
 
@@ -56,7 +58,7 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
         this.caller = caller;
         this.out = out;
         out.setOnCancelHandler(this::end);
-        // An interceptor can end the call, too: when this member has lost its leader.
+        // An interceptor can also end the call, when this member has lost its leader.
         out.setOnCloseHandler(this::end);
     }
 
@@ -80,7 +82,7 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
         return isOver;
     }
 
-    /// Returns false if the stream has ended.
+    /// Sends a call to the worker. Returns false if the stream has ended.
     synchronized boolean send(WorkerCall call) {
         if (isOver) {
             return false;
@@ -94,7 +96,8 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
         return true;
     }
 
-    /// Sends an empty response if nothing was sent since the last call.
+    /// Sends an empty response as a sign of life, if no call was sent since the previous invocation
+    /// of this method.
     synchronized void sendProgress() {
         if (isIdle && !isOver) {
             out.onNext(ParticipateResponse.getDefaultInstance());
@@ -160,7 +163,7 @@ final class WorkerStream implements StreamObserver<ParticipateRequest> {
         }
     }
 
-    /// Returns whether the stream had not ended before.
+    /// Ends the stream, and fails its unanswered calls. Returns false if it had already ended.
     private boolean end() {
         List<WorkerCall> lost;
         synchronized (this) {

@@ -38,11 +38,13 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The programs that are connected by `Participate`, and the calls that wait for one. Any thread.
+/// Tracks the workers, which are programs connected through `Participate`, and queues the calls
+/// that wait for a free worker. Thread-safe.
 ///
-/// No outcome is completed while the lock is held: its receiver may make the next call.
+/// No outcome is completed while the lock is held, because its callback may make the next call.
 public final class Workers implements ParticipantCaller, AutoCloseable {
-    /// A stream gets an empty response if it has had none for one or two of these times.
+    /// The period of the keep-alive. A stream that has been idle for one to two periods gets an
+    /// empty response.
     private static final int PROGRESS_SECONDS = 2;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -51,14 +53,13 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
     private final ScheduledFuture<?> ticks;
     private volatile boolean isCoordinating;
 
-    // Guarded by this, as the next field.
     @GuardedBy("this")
     private final Set<WorkerStream> streams = new HashSet<>();
 
     @GuardedBy("this")
     private final Map<String, Deque<WorkerCall>> waiting = new HashMap<>();
 
-    /// A call for a program.
+    /// A call for a worker, with the future of its outcome.
     record WorkerCall(DueCall due, long beganNanos, CompletableFuture<CallOutcome> outcome) {
         String worker() {
             return due.call().target().substring(BranchCall.WORKER.length());
@@ -91,11 +92,12 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
             }
         }
         try {
-            // A program that connects later has the other half for its work.
+            // Wait for a worker for only half of the timeout, so that a worker that connects late still has time
+            // for its work.
             Background.schedule(
                     context.timers(), () -> giveUp(call), dueCall.call().timeoutMillis() / 2, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException _) {
-            // The member stops.
+            // The member is stopping.
         }
         return call.outcome();
     }
@@ -120,7 +122,8 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
                                 : "the programs with the name " + name + " are busy: " + connected + " are connected"));
     }
 
-    /// Gives waiting calls to the programs that have the fewest.
+    /// Assigns the waiting calls for one worker name, each to the connected worker with the fewest
+    /// running calls.
     private synchronized void deliver(String name) {
         var queue = waiting.get(name);
         while (queue != null) {
@@ -144,10 +147,11 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
         return new WorkerStream(this, caller, out);
     }
 
-    /// Checks that a program may connect here.
+    /// Checks that a worker may connect to this member, and keeps watching its permission.
     ///
-    /// @param onEnd is called when it loses the permission, and before this member stops
-    /// @throws RequestException if it may not
+    /// @param onEnd called when the worker loses the permission, and before this member stops
+    /// @throws RequestException if the caller lacks the permission, or this member is not the
+    ///     leader
     Subscription admit(Caller caller, String name, Consumer<RequestException> onEnd) {
         var permission = ReadPermission.toWrite(TransactionReader.workerKey(Names.check("participant", name)));
         var access = context.access(TransactionsModule.MACHINE);
@@ -159,7 +163,8 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
                 caller, permission, Consistency.SERIALIZABLE, _ -> Observed.of(name), Observer.of(_ -> {}, onEnd));
     }
 
-    /// At the end of a term, programs connect to the next leader, which makes the waiting calls again.
+    /// Drops the waiting calls, and disconnects all workers if this member stops leading. The
+    /// workers then connect to the next leader, which makes the calls again.
     @Override
     public void setCoordinating(boolean isCoordinating) {
         synchronized (this) {
@@ -178,7 +183,7 @@ public final class Workers implements ParticipantCaller, AutoCloseable {
                 "NOT_LEADER");
     }
 
-    /// A program has connected, or can take another call.
+    /// Gives waiting calls to a worker that has just connected or has free capacity again.
     void ready(WorkerStream stream) {
         synchronized (this) {
             if (isCoordinating && !stream.isOver()) {

@@ -1,5 +1,5 @@
-/// Transactions across services: the service for applications and operators, and calls to programs
-/// that are connected by gRPC.
+/// The native API for transactions, which applications and operators use, and the calls to
+/// participants that are gRPC servers, connected workers or topics.
 @NullMarked
 package io.althing.feature.transactions.service.nativeapi;
 

@@ -2,14 +2,14 @@ package io.althing.feature.transactions.state.model;
 
 import io.althing.store.data.Bytes;
 
-/// A branch with what has happened to it.
+/// A branch of a transaction, with its definition and its progress.
 ///
-/// @param number its place in the order of registration, from 1
-/// @param result of the forward call; at most [BranchSpec#INPUT_BYTES_MAX] bytes. Later steps of a saga
-///     get it
-/// @param failures how many calls of the current direction have failed in a row
+/// @param number its place in the order of registration, starting at 1
+/// @param result the result of its forward call, which later steps of a saga receive; at most
+///     [BranchSpec#INPUT_BYTES_MAX] bytes
+/// @param failures how many calls in the current direction have failed in a row
 /// @param dueMillis when the next call is due, in milliseconds since 1970; 0 if there is none
-/// @param answer what the participant said last, for people; at most 1,024 characters
+/// @param answer the participant's last answer, for human readers; at most 1,024 characters
 public record Branch(
         String transaction,
         int number,

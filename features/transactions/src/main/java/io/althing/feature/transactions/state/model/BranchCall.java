@@ -3,16 +3,17 @@ package io.althing.feature.transactions.state.model;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Limit;
 
-/// A call that the coordinator makes. It can arrive several times, so participants need a barrier.
+/// The definition of a call that the coordinator makes to a participant. A call can arrive several
+/// times or late, so participants need a barrier that detects this.
 ///
-/// @param target the participant, at most 1,024 characters: `http://` or `https://` and a URL,
-///     `grpc://host:port`, `worker:NAME` for a program that is connected with the SDK, `topic:NAME` to
-///     send the input as a message, or `seata:RESOURCE`
-/// @param action what to do there, such as `reserve`, at most 128 characters; empty if the target
-///     says it
-/// @param timeoutMillis after which the call counts as failed, 1 to 600,000
-/// @param orderKey of the message that a topic gets, at most 128 characters; empty for none, and for
-///     other targets
+/// @param target the participant, at most 1,024 characters: an `http://` or `https://` URL,
+///     `grpc://host:port`, `worker:NAME` for a program that is connected with the SDK, `topic:NAME`
+///     to send the input as a message, or `seata:RESOURCE`
+/// @param action the action for the participant to perform, such as `reserve`; at most 128
+///     characters, or empty if the target implies it
+/// @param timeoutMillis the time after which the call counts as failed; 1 to 600,000
+/// @param orderKey the order key of the message if the target is a topic, at most 128 characters;
+///     otherwise empty
 public record BranchCall(String target, String action, int timeoutMillis, String orderKey) implements Validated {
     @Limit(of = "timeout of a call to a participant", unit = Limit.Unit.MILLISECONDS)
     public static final int TIMEOUT_MILLIS_MAX = 600_000;
@@ -20,10 +21,10 @@ public record BranchCall(String target, String action, int timeoutMillis, String
     @Limit(of = "address of a participant", unit = Limit.Unit.CHARACTERS)
     public static final int TARGET_LENGTH_MAX = 1_024;
 
-    /// The beginning of targets that are programs which are connected with the SDK.
+    /// The prefix of a target that names a worker, which is a program connected with the SDK.
     public static final String WORKER = "worker:";
 
-    /// The beginning of targets that are topics of this cluster.
+    /// The prefix of a target that names a topic of this cluster.
     public static final String TOPIC = "topic:";
 
     private static final String SCHEME_END = "://";
@@ -52,13 +53,13 @@ public record BranchCall(String target, String action, int timeoutMillis, String
         }
     }
 
-    /// Without an order key.
+    /// Creates a call without an order key.
     public BranchCall(String target, String action, int timeoutMillis) {
         this(target, action, timeoutMillis, "");
     }
 
-    /// Returns who is called, without what to do there: the target up to the path of its URL. A bounded
-    /// number of calls to it are under way at the same time.
+    /// Returns the participant that is called: the target without the path of its URL. The
+    /// coordinator limits concurrent calls for each such participant.
     public String participant() {
         int scheme = target.indexOf(SCHEME_END);
         int path = scheme < 0 ? -1 : target.indexOf('/', scheme + SCHEME_END.length());

@@ -7,19 +7,20 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A branch as an application adds it.
+/// The definition of a branch, as an application adds it to a transaction.
 ///
-/// @param name unique in the transaction; 1 to 128 characters. To add a branch again with the same
-///     content has no effect
-/// @param after names of the branches of a saga that must be done before, at most [#LINKS_MAX].
-///     They have been added earlier, so there are no cycles. Empty to run at once
-/// @param forward the step of a saga, `confirm`, `commit`, or the delivery of a message; null if there
-///     is nothing to do
-/// @param backward the compensation, `cancel` or `rollback`; null if there is nothing to undo
-/// @param input sent with each call; at most [#INPUT_BYTES_MAX] bytes
-/// @param locks of [TransactionKind#AT]: names of rows that no other transaction may change, at most
-///     [#LOCKS_MAX] of at most [#LOCK_LENGTH_MAX] characters. All are acquired, or the branch is
-///     refused
+/// @param name a name that is unique in the transaction; 1 to 128 characters. Adding a branch again
+///     with the same content has no effect
+/// @param after the names of the saga steps that must be done first, at most [#LINKS_MAX]; empty to
+///     run at once. They must have been added earlier, so there are no cycles
+/// @param forward the forward call: a saga step, `confirm`, `commit`, or the delivery of a message;
+///     null if there is nothing to do
+/// @param backward the backward call: a compensation, `cancel` or `rollback`; null if there is
+///     nothing to undo
+/// @param input the data that is sent with each call; at most [#INPUT_BYTES_MAX] bytes
+/// @param locks for [TransactionKind#AT], the names of the rows that no other transaction may
+///     change: at most [#LOCKS_MAX] names of at most [#LOCK_LENGTH_MAX] characters. The branch is
+///     refused unless it acquires all of them
 public record BranchSpec(
         String name,
         List<String> after,
@@ -63,7 +64,9 @@ public record BranchSpec(
         }
     }
 
-    /// @throws IllegalArgumentException if the input of a branch is too long
+    /// Checks the size of a branch's input.
+    ///
+    /// @throws IllegalArgumentException if the input has more than [#INPUT_BYTES_MAX] bytes
     public static void checkInput(String branch, Bytes input) {
         if (input.length() > INPUT_BYTES_MAX) {
             throw new IllegalArgumentException("the input of branch \"" + branch + "\" has " + input.length()

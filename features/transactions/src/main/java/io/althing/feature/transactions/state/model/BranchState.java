@@ -1,18 +1,19 @@
 package io.althing.feature.transactions.state.model;
 
-/// Where a branch is.
+/// The state of a branch of a transaction.
 public enum BranchState {
-    /// Its forward call has not succeeded yet.
+    /// The branch's forward call has not succeeded yet.
     PENDING,
-    /// Its forward call has succeeded: the step of a saga is done, or a participant has confirmed.
+    /// The branch's forward call has succeeded: the saga step is done, or the participant has
+    /// confirmed.
     DONE,
-    /// The participant has refused the step of a saga. Its backward call follows, if it has one, as a
-    /// delayed copy of the refused call could still arrive.
+    /// The participant has refused the saga step. The backward call is still made, if there is one,
+    /// because a delayed copy of the refused call could yet arrive.
     REFUSED,
-    /// Its backward call has succeeded.
+    /// The branch's backward call has succeeded.
     UNDONE,
-    /// There was nothing to call.
+    /// The branch needed no call.
     SKIPPED,
-    /// An operator has finished it by hand.
+    /// An operator has finished the branch by hand.
     RESOLVED
 }

@@ -1,11 +1,11 @@
 package io.althing.feature.transactions.state.model;
 
-/// When the log recorded what has happened to a branch, in milliseconds since 1970; 0 for what has not
-/// happened. Only people read these times: no decision depends on them.
+/// The times at which the log recorded the events of a branch, in milliseconds since 1970, or 0 for
+/// an event that has not happened. They are only for display: no decision depends on them.
 ///
 /// @param triedMillis when the application first reported the outcome of its try
 /// @param forwardMillis when the first forward call became due
-/// @param forwardEndedMillis when no forward call was left
+/// @param forwardEndedMillis when the forward calls ended
 public record BranchTimes(
         long addedMillis,
         long triedMillis,
@@ -17,7 +17,8 @@ public record BranchTimes(
         return new BranchTimes(nowMillis, 0, 0, 0, 0, 0);
     }
 
-    /// Returns the times of a branch that is in this state now.
+    /// Returns these times updated for the branch's current state. Each event that has newly
+    /// happened gets `nowMillis`.
     public BranchTimes at(long nowMillis, boolean isTried, boolean isForwardDue, boolean isBackwardDue) {
         return new BranchTimes(
                 addedMillis,

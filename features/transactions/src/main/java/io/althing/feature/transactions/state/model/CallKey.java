@@ -1,6 +1,7 @@
 package io.althing.feature.transactions.state.model;
 
-/// Names a branch, which has one call at a time.
+/// Identifies a pending call by its transaction and branch. A branch has only one call at a time.
 ///
-/// @param branch empty for the question to the sender of a message
+/// @param branch the name of the branch; empty for the check call to the sender of a transactional
+///     message
 public record CallKey(String transaction, String branch) {}

@@ -3,19 +3,21 @@ package io.althing.feature.transactions.state.model;
 import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 
-/// What came of a call.
+/// The outcome of a call to a participant.
 ///
-/// @param answer what the participant said, for people; see [Names#remark]
-/// @param result for later steps, at most [BranchSpec#INPUT_BYTES_MAX] bytes; empty if the call did not
-///     succeed
+/// @param answer the participant's answer, for human readers; see [Names#remark]
+/// @param result the result for later saga steps, at most [BranchSpec#INPUT_BYTES_MAX] bytes; empty
+///     if the call did not succeed
 public record CallOutcome(Kind kind, String answer, Bytes result) implements Validated {
     public enum Kind {
-        /// Done, or it was done before. For a check: the sender has committed.
+        /// The participant has done the work, now or earlier. For a check call, it means that the
+        /// sender has committed.
         SUCCEEDED,
-        /// The participant refuses for good and has changed nothing. A saga is rolled back then; other
-        /// calls are repeated. For a check: the sender has rolled back.
+        /// The participant refuses permanently and has changed nothing. A refused saga step rolls
+        /// the saga back, and other calls are retried. For a check call, it means that the sender
+        /// has rolled back.
         REFUSED,
-        /// No answer, or an error. The call may have taken effect, and is repeated.
+        /// There was an error or no answer. The call may have taken effect, and is retried.
         FAILED
     }
 

@@ -3,13 +3,15 @@ package io.althing.feature.transactions.state.model;
 import io.althing.store.data.Bytes;
 import java.util.SortedMap;
 
-/// A call that is to be made now.
+/// A call to a participant that is to be made now, with all data that it carries.
 ///
-/// @param branch empty for the question whether the sender of a message has committed
-/// @param direction what it is for
-/// @param attempt from 1; the report of its outcome must name it
-/// @param results of a saga's steps that came before, by name: of the 100 nearest at most, and at most
-///     1 MiB in all. A backward call also gets that of its own step
+/// @param branch the name of the branch; empty for the check call that asks the sender of a message
+///     whether it has committed
+/// @param direction whether this is the forward call, the backward call or the check call
+/// @param attempt the number of this attempt, starting at 1. The report of the outcome must repeat
+///     it
+/// @param results the results of earlier saga steps by name: those of the nearest 100 steps, and at
+///     most 1 MiB in all. A backward call also gets the result of its own step
 public record DueCall(
         String transaction,
         TransactionKind kind,

@@ -2,7 +2,8 @@ package io.althing.feature.transactions.state.model;
 
 import io.althing.store.data.Limit;
 
-/// Names that keys consist of: of transactions, applications and branches.
+/// Validates the names of transactions, applications and branches, and limits the length of answers
+/// and reasons.
 public final class Names {
     @Limit(of = "name of a transaction, application or branch", unit = Limit.Unit.CHARACTERS)
     public static final int LENGTH_MAX = 128;
@@ -11,11 +12,10 @@ public final class Names {
 
     private Names() {}
 
-    /// Checks that a text has 1 to 128 characters, none of them a control character.
+    /// Checks that a name has 1 to 128 characters and no control characters, and returns it.
     ///
-    /// @param what is named, for the error
-    /// @return the name
-    /// @throws IllegalArgumentException if it cannot be one
+    /// @param what the kind of thing that is named, for the error message
+    /// @throws IllegalArgumentException if the name is not valid
     public static String check(String what, String name) {
         if (name.isEmpty() || name.length() > LENGTH_MAX || name.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("the name of the " + what + " must have 1 to " + LENGTH_MAX
@@ -29,7 +29,9 @@ public final class Names {
         return cut(text, REMARK_LENGTH_MAX);
     }
 
-    /// @throws IllegalArgumentException if the text is longer than a result of [#remark]
+    /// Checks the length of an answer or a reason.
+    ///
+    /// @throws IllegalArgumentException if the text has more than 1,024 characters
     public static void checkRemark(String text) {
         if (text.length() > REMARK_LENGTH_MAX) {
             throw new IllegalArgumentException(
@@ -37,7 +39,7 @@ public final class Names {
         }
     }
 
-    /// Shortens a text for people.
+    /// Shortens a text to at most `length` characters, and marks a cut with an ellipsis.
     public static String cut(String text, int length) {
         return text.length() <= length ? text : text.substring(0, length - 1) + "…";
     }

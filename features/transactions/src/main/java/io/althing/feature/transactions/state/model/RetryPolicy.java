@@ -2,14 +2,16 @@ package io.althing.feature.transactions.state.model;
 
 import io.althing.platform.encoding.Validated;
 
-/// When a failed call is made again: first after `firstDelayMillis`, then after twice the time of
-/// the last, up to `maxDelayMillis`. Calls are repeated until they succeed.
+/// Defines when a failed call is retried. The first delay is `firstDelayMillis`, and each further
+/// delay is twice as long, up to `maxDelayMillis`. Calls are retried until they succeed, unless
+/// `forwardAttempts` applies.
 ///
-/// @param firstDelayMillis 1 to `maxDelayMillis`
-/// @param maxDelayMillis at most [#DELAY_MILLIS_MAX], a day
-/// @param stuckAfter a branch counts as stuck after this many failed calls, at least 1; operators see
-///     it first
-/// @param forwardAttempts after this many failed calls of a step, a saga is rolled back; 0 for never
+/// @param firstDelayMillis the first delay; 1 to `maxDelayMillis`
+/// @param maxDelayMillis the longest delay; at most [#DELAY_MILLIS_MAX], which is a day
+/// @param stuckAfter the number of failed calls after which a branch is reported to operators as
+///     stuck; at least 1
+/// @param forwardAttempts the number of failed calls of a step after which a saga is rolled back; 0
+///     for never
 public record RetryPolicy(int firstDelayMillis, int maxDelayMillis, int stuckAfter, int forwardAttempts)
         implements Validated {
     public static final int DELAY_MILLIS_MAX = 86_400_000;
@@ -30,7 +32,9 @@ public record RetryPolicy(int firstDelayMillis, int maxDelayMillis, int stuckAft
         }
     }
 
-    /// @param failures at least 1
+    /// Returns the delay before the next attempt.
+    ///
+    /// @param failures the number of failed attempts so far; at least 1
     public long delayMillis(int failures) {
         return Math.min(maxDelayMillis, (long) firstDelayMillis << Math.min(30, failures - 1));
     }

@@ -2,20 +2,24 @@ package io.althing.feature.transactions.state.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// A transaction without its branches.
+/// The state of a transaction, without its branches.
 ///
-/// @param id chosen by the application, unique in the cluster; 1 to 128 characters
-/// @param application that began it, for people and permissions; 1 to 128 characters without slashes
-/// @param user who began it; empty while authentication is off
-/// @param deadlineMillis since 1970. An active transaction is rolled back then, and the sender of a
-///     message is asked. A saga that is not committed by then is rolled back; 0 for never
-/// @param check where to ask whether the sender of a message has committed; null for other kinds
-/// @param checks how often it was asked in vain
-/// @param stuck branches whose calls have failed [RetryPolicy#stuckAfter] times in a row; the question to
-///     the sender of a message counts as one
-/// @param endedMillis 0 until it is over. It is deleted some time later
-/// @param reason of the decision; before it, what the sender of a message last answered. Empty if there
-///     is none
+/// @param id an id that the application chooses and that is unique in the cluster; 1 to 128
+///     characters
+/// @param application the application that began it, for display and for permissions; 1 to 128
+///     characters without slashes
+/// @param user the user who began it; empty while authentication is off
+/// @param deadlineMillis the deadline in milliseconds since 1970; 0 for none. At that time an
+///     active transaction or an unfinished saga is rolled back, except that the sender of a message
+///     with a `check` is asked instead
+/// @param check the call that asks whether the sender of a message has committed; null for other
+///     kinds
+/// @param checks how many check calls have brought no decision
+/// @param stuck the number of branches whose calls have failed [RetryPolicy#stuckAfter] times in a
+///     row. A check call that keeps failing counts as one
+/// @param endedMillis the time at which it finished, or 0 until then. It is deleted some time later
+/// @param reason the reason for the decision. Before the decision, it is the last answer of a
+///     message's sender. Empty if there is none
 public record Transaction(
         String id,
         TransactionKind kind,

@@ -1,6 +1,7 @@
 package io.althing.feature.transactions.state.model;
 
-/// How a transaction reaches its end. All kinds share their states and their calls.
+/// The protocol that a transaction follows. All kinds use the same states and the same kinds of
+/// calls.
 public enum TransactionKind {
     /// The coordinator runs the steps. If one is refused, it runs the compensations of the others, in
     /// reverse order.
@@ -10,8 +11,8 @@ public enum TransactionKind {
     /// The application prepares the branches of XA resources. The coordinator has them committed or
     /// rolled back.
     XA,
-    /// The calls are messages that are delivered if the sender's own transaction was committed. If the
-    /// sender does not report that, it is asked.
+    /// A transactional message: the branches are delivered only if the sender's local transaction
+    /// commits. If the sender does not report the outcome, the coordinator asks it.
     MESSAGE,
     /// Seata's automatic mode: participants keep undo logs, and the cluster keeps their row locks.
     AT,

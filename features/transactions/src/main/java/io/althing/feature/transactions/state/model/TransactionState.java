@@ -1,9 +1,10 @@
 package io.althing.feature.transactions.state.model;
 
-/// Where a transaction is. A single log entry changes [#ACTIVE] to [#COMMITTING] or
-/// [#ROLLING_BACK].
+/// The state of a transaction. A single log entry, the decision, changes [#ACTIVE] to [#COMMITTING]
+/// or [#ROLLING_BACK].
 public enum TransactionState {
-    /// The application works, and can add branches. A saga has this state only until it is submitted.
+    /// The transaction is not decided, and the application can add branches. A saga has this state
+    /// only until it is submitted.
     ACTIVE,
     /// The forward call of each branch is made until it succeeds. Only a saga can still be rolled back.
     COMMITTING,
