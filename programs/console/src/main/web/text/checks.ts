@@ -45,7 +45,7 @@ export const CHECKS: Record<string, readonly [string, string, string]> = {
   ],
   size: [
     'The data nears its quota', '数据接近配额',
-    '用 `ctl compact REVISION` 删除历史、删除键，或提高 `--quota-backend-bytes`',
+    '删除键，或提高 `--quota-backend-bytes`',
   ],
   disk: [
     'A disk is slow', '磁盘缓慢',
@@ -80,7 +80,7 @@ export const CHECKS: Record<string, readonly [string, string, string]> = {
     '查看其日志中的 `event=apply_failed` 或 `event=apply_stuck`',
   ],
   certificate: [
-    'A certificate ends soon', '证书即将到期',
+    'A certificate expires soon', '证书即将到期',
     '替换证书文件；无需重启',
   ],
   backup: [

@@ -79,7 +79,7 @@ class LoginTest {
             secure[2] = "--timeout=9";
             assertThat(cliRunner.run(secure).out())
                     .as("metrics are read over TLS, too")
-                    .containsPattern("the certificate for clients ends in \\d+ days")
+                    .containsPattern("the certificate for clients expires in \\d+ days")
                     .containsPattern("(ok|warning|unknown|failed) +disk ");
             Ran half = cliRunner.run(
                     "get", "k", "--endpoints", bare, "--cert", me.certificate().toString());

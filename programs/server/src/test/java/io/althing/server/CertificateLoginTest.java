@@ -144,7 +144,9 @@ class CertificateLoginTest {
         try (TlsTestServer member = start(true)) {
             assertThat(posted(member, ann)).as("auth is off").startsWith("HTTP/1.1 200");
             enableAuth(member.channel(named("root")));
-            assertThat(posted(member, ann)).startsWith("HTTP/1.1 400").contains("which the gateway does not take");
+            assertThat(posted(member, ann))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("does not support login by certificate");
             assertThat(posted(member, nameless)).startsWith("HTTP/1.1 400").contains("user name is empty");
         }
     }

@@ -47,7 +47,7 @@ class ConsoleCrashTest {
                 assertThat(first.locator(".failover")).containsText("took over from m" + leader);
                 assertThat(first.locator(".failover")).containsText("No request failed.");
                 assertThat(first.locator(".members .silent")).containsText("m" + leader);
-                assertThat(first.locator("[data-check=answers]")).containsText("check its log and start it again");
+                assertThat(first.locator("[data-check=answers]")).containsText("check its log and restart it");
 
                 cluster.restart(leader);
                 cluster.awaitServing(leader);

@@ -32,19 +32,19 @@ public final class MemberQuery implements HasArguments {
     /// Sends a request to each member, and passes on each result.
     ///
     /// @return whether all members responded
-    public <T> boolean ask(CommonOptions commonOptions, Function<Althing, T> question, Consumer<Response<T>> then) {
-        boolean isWell = true;
+    public <T> boolean ask(CommonOptions commonOptions, Function<Althing, T> request, Consumer<Response<T>> then) {
+        boolean allResponded = true;
         for (String endpoint : endpoints(commonOptions)) {
             Response<T> response;
             try (Althing althing = commonOptions.connectTo(endpoint)) {
-                response = new Response<>(endpoint, Optional.of(question.apply(althing)), "");
+                response = new Response<>(endpoint, Optional.of(request.apply(althing)), "");
             } catch (AlthingException e) {
                 response = new Response<>(endpoint, Optional.empty(), CommandFailure.explain(e));
-                isWell = false;
+                allResponded = false;
             }
             then.accept(response);
         }
-        return isWell;
+        return allResponded;
     }
 
     private List<String> endpoints(CommonOptions commonOptions) {

@@ -13,7 +13,7 @@ final class ApplyCheck {
                     CHECK,
                     memberReport.name(),
                     "it is stuck and applies no writes",
-                    "event=apply_stuck in its log names the command and the next step");
+                    "search its log for event=apply_stuck, which names the command and the next step");
         }
         long failures = (long) metrics.sum("althing_apply_failures_total");
         if (failures == 0) {
@@ -22,8 +22,10 @@ final class ApplyCheck {
         return Finding.warning(
                 CHECK,
                 memberReport.name(),
-                "failed or skipped commands since its start: " + failures + ", the last at index "
+                "it has failed to apply or has skipped " + failures
+                        + " command(s) since it started, the last at log index "
                         + (long) metrics.sum("althing_apply_last_failure_index"),
-                "this is a defect in Althing or a plug-in: report the lines event=apply_failed of its log");
+                "this is a bug in Althing or in a plug-in; report it with the lines"
+                        + " event=apply_failed from the member's log");
     }
 }

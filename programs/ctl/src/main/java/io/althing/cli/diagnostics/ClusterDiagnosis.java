@@ -64,8 +64,9 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                     all.add(Finding.warning(
                             "metrics",
                             memberReport.name(),
-                            "its metrics could not be read in time, so most checks were not made",
-                            "check again; if it stays so, the member is overloaded"));
+                            "its metrics could not be read, so most of its checks were not made",
+                            "run `ctl doctor` again; if this finding stays, check whether the member is"
+                                    + " overloaded"));
                     return;
                 }
                 all.add(quota(memberReport, status));
@@ -87,12 +88,12 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
 
     private static Finding answers(MemberReport memberReport) {
         return memberReport.status().isPresent()
-                ? Finding.ok("answers", memberReport.name(), "at " + memberReport.endpoint())
+                ? Finding.ok("answers", memberReport.name(), "it responds at " + memberReport.endpoint())
                 : Finding.failed(
                         "answers",
                         memberReport.name(),
-                        memberReport.failure(),
-                        "check its log and start it again; if its disk is lost: `ctl member replace "
+                        "it does not respond: " + memberReport.failure(),
+                        "check its log and restart it; if its disk is lost, run `ctl member replace "
                                 + memberReport.name() + "`");
     }
 
@@ -115,20 +116,20 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                     .map(MemberReport::name)
                     .findFirst()
                     .orElse(Long.toHexString(id));
-            return Finding.ok("leader", CLUSTER, name + " leads");
+            return Finding.ok("leader", CLUSTER, name + " is the leader");
         }
         return leaders.contains(0L) || leaders.isEmpty()
                 ? Finding.failed(
                         "leader",
                         CLUSTER,
-                        "not all members know a leader, so writes are blocked",
-                        "start members until a majority of " + voters
-                                + " runs, and check that they can reach each other")
+                        "not all members know a leader; a member without a leader cannot serve writes",
+                        "make sure that at least " + (voters / 2 + 1) + " of the " + voters
+                                + " voters are running and can reach each other")
                 : Finding.warning(
                         "leader",
                         CLUSTER,
                         "members report different leaders",
-                        "an election may be under way: check again");
+                        "an election may be in progress; run `ctl doctor` again in a few seconds");
     }
 
     private Finding versions() {
@@ -142,13 +143,17 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                                 memberReport.status().map(MemberStatus::version).orElse(""),
                         Collectors.mapping(MemberReport::name, Collectors.toList())));
         if (byVersion.size() <= 1) {
-            return Finding.ok("versions", CLUSTER, "all speak etcd " + String.join("", byVersion.keySet()));
+            return Finding.ok(
+                    "versions",
+                    CLUSTER,
+                    "all members serve etcd's API in version " + String.join("", byVersion.keySet()));
         }
         return Finding.warning(
                 "versions",
                 CLUSTER,
-                byVersion.toString(),
-                "upgrade the older ones, one after the other: new features are used once all members have them");
+                "the members serve different versions of etcd's API: " + byVersion,
+                "upgrade the older members one at a time; new features become available when"
+                        + " all members have them");
     }
 
     private Finding clocks() {
@@ -161,8 +166,8 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                     : Finding.unknown(
                             "clocks",
                             CLUSTER,
-                            "fewer than two members report their time",
-                            "log in with --user, and enable the members' gateway");
+                            "the clocks cannot be compared, because fewer than two members report their time",
+                            "log in with --user, and check that the members run with --enable-grpc-gateway");
         }
         double low = withClock.stream()
                 .mapToDouble(each -> each.clockOffsetMillis() + each.clockErrorMillis() / 2)
@@ -174,10 +179,11 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 .orElse(0);
         // Use the smallest difference that the measurements allow, given the uncertainty from network delays.
         double apart = Math.max(high - low, 0);
-        String text =
-                apart == 0 ? "no measurable difference" : "at least " + MetricsSample.time(apart / 1000) + " apart";
-        String advice = "synchronise the machines' clocks (chrony, systemd-timesyncd): times in backups, logs and"
-                + " Snowflake ids come from them";
+        String text = apart == 0
+                ? "there is no measurable difference between the members' clocks"
+                : "the members' clocks are at least " + MetricsSample.time(apart / 1000) + " apart";
+        String advice = "synchronise the machines' clocks, for example with chrony or"
+                + " systemd-timesyncd; backups, logs and Snowflake ids depend on them";
         if (apart >= CLOCK_FAILED_MILLIS) {
             return Finding.failed("clocks", CLUSTER, text, advice);
         }
@@ -194,16 +200,17 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 .distinct()
                 .toList();
         return errors.isEmpty()
-                ? Finding.ok("alarms", CLUSTER, "none")
+                ? Finding.ok("alarms", CLUSTER, "no alarm is raised")
                 : Finding.failed(
                         "alarms",
                         CLUSTER,
-                        String.join("; ", errors),
-                        "NOSPACE: if `disk-space` below has a warning, use `ctl compact` or free disk space; otherwise"
-                                + " delete keys, or raise"
-                                + " --quota-backend-bytes or the heap (`memory_full`), then `ctl alarm disarm`;"
-                                + " CORRUPT: `ctl member replace` for the member that differs (`ctl endpoint hashkv"
-                                + " --cluster`)");
+                        "an alarm is raised: " + String.join("; ", errors),
+                        "NOSPACE means that the disk, the quota or the heap is full. If the check"
+                                + " `disk-space` warns, run `ctl compact` or free disk space. Otherwise delete"
+                                + " keys, raise --quota-backend-bytes or, if the log has event=memory_full,"
+                                + " enlarge the heap. Then run `ctl alarm disarm`. CORRUPT means that a member's"
+                                + " data differs: find the member with `ctl endpoint hashkv --cluster`, and run"
+                                + " `ctl member replace`");
     }
 
     private List<Finding> configuration() {
@@ -212,16 +219,21 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
             all.add(Finding.warning(
                     "members",
                     CLUSTER,
-                    voters + " voters tolerate no more failures than " + (voters - 1),
-                    "add or remove one"));
+                    voters + " voters tolerate no more failures than " + (voters - 1) + " would",
+                    "add or remove a member, so that the number of voters is odd"));
         } else {
             String text = voters
                     + (voters == 1
                             ? " voter: the cluster tolerates no failure"
-                            : " voters: the cluster tolerates the failure of " + (voters - 1) / 2 + "");
+                            : " voters: the cluster tolerates the failure of " + (voters - 1) / 2);
             all.add(
                     voters == 1
-                            ? Finding.warning("members", CLUSTER, text, "three members tolerate the failure of one")
+                            ? Finding.warning(
+                                    "members",
+                                    CLUSTER,
+                                    text,
+                                    "for production, run three members, so that the cluster survives the failure"
+                                            + " of one")
                             : Finding.ok("members", CLUSTER, text));
         }
         boolean isOpen = members.stream()
@@ -234,7 +246,8 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                     "auth",
                     CLUSTER,
                     "authentication is disabled: every client has all permissions",
-                    "`ctl user add root`, `ctl auth enable`"));
+                    "create the user root with `ctl user add root` and `ctl user grant-role root"
+                            + " root`, then run `ctl auth enable`"));
         }
         var anonymous =
                 AnonymousAccess.of(members.stream().map(MemberReport::metrics).toList());
@@ -257,25 +270,28 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                         "encryption",
                         memberReport.name(),
                         "it listens without TLS on " + String.join(", ", urls),
-                        "others on the network can read and change the traffic: listen on https, as docs/operate/tls.md"
-                                + " shows, or on loopback");
+                        "others on the network can read and change this traffic; enable TLS (see"
+                                + " docs/operate/tls.md), or listen only on loopback");
     }
 
     private static Finding quota(MemberReport memberReport, MemberStatus status) {
         if (status.quotaBytes() == 0) {
             return Finding.ok(
-                    "size", memberReport.name(), ByteSize.of(status.dbBytes()) + "; the member reports no quota");
+                    "size",
+                    memberReport.name(),
+                    "the data takes " + ByteSize.of(status.dbBytes()) + "; the member reports no quota");
         }
         double share = (double) status.dbBytesInUse() / status.quotaBytes();
-        String text = ByteSize.of(status.dbBytesInUse()) + " of " + ByteSize.of(status.quotaBytes());
+        String text = "the data uses " + ByteSize.of(status.dbBytesInUse()) + " of " + ByteSize.of(status.quotaBytes())
+                + " that the quota allows";
+        String nearlyFull = "the quota is nearly exhausted: " + text;
         String advice =
-                "use `ctl compact REVISION` to delete history, delete keys, or raise --quota-backend-bytes: beyond the"
-                        + " quota writes are refused";
+                "delete keys, or raise --quota-backend-bytes; the cluster rejects new data" + " when the quota is full";
         if (share >= QUOTA_FAILED) {
-            return Finding.failed("size", memberReport.name(), text, advice);
+            return Finding.failed("size", memberReport.name(), nearlyFull, advice);
         }
         return share >= QUOTA_WARNING
-                ? Finding.warning("size", memberReport.name(), text, advice)
+                ? Finding.warning("size", memberReport.name(), nearlyFull, advice)
                 : Finding.ok("size", memberReport.name(), text);
     }
 
@@ -284,17 +300,22 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
         OptionalDouble slow = memberReport.metrics().quantile(SYNCS, "", 0.99);
         if (count < SYNCS_MIN || slow.isEmpty()) {
             return Finding.unknown(
-                    "disk", memberReport.name(), "too few syncs for a result: " + count, "check again under load");
+                    "disk",
+                    memberReport.name(),
+                    "there were too few syncs to measure the disk: " + count,
+                    "run `ctl doctor` again after the cluster has served some writes");
         }
         double seconds = slow.getAsDouble();
-        String text = "99 % of " + count + " syncs took at most " + MetricsSample.time(seconds);
-        String advice = "use a faster disk for the data directory (NVMe with power-loss protection) without other"
-                + " load; `ctl check perf` measures the effect";
+        String text = "the 99th percentile of its " + count + " syncs is " + MetricsSample.time(seconds);
+        String tooSlow =
+                "the disk is too slow: " + text + ", and should be below " + MetricsSample.time(SYNC_WARNING_SECONDS);
+        String advice = "move the data directory to a faster disk that has no other load, such as NVMe"
+                + " with power-loss protection; `ctl check perf` measures the effect";
         if (seconds > SYNC_FAILED_SECONDS) {
-            return Finding.failed("disk", memberReport.name(), text, advice);
+            return Finding.failed("disk", memberReport.name(), tooSlow, advice);
         }
         return seconds > SYNC_WARNING_SECONDS
-                ? Finding.warning("disk", memberReport.name(), text, advice)
+                ? Finding.warning("disk", memberReport.name(), tooSlow, advice)
                 : Finding.ok("disk", memberReport.name(), text);
     }
 
@@ -304,9 +325,11 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 ? Finding.warning(
                         "lag",
                         memberReport.name(),
-                        lag + " committed entries are not applied yet",
-                        "its disk or processor is too slow for the load; reads from it are delayed")
-                : Finding.ok("lag", memberReport.name(), lag + " entries behind");
+                        "it applies writes too slowly: " + lag + " committed entries are not applied yet",
+                        "reads from this member are delayed; reduce the load, or give the member a"
+                                + " faster disk or processor")
+                : Finding.ok(
+                        "lag", memberReport.name(), "it keeps up: " + lag + " committed entries are not applied yet");
     }
 
     private List<Finding> certificates(MemberReport memberReport) {
@@ -317,8 +340,10 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                 .forEach((labels, seconds) -> {
                     String side = labels.replaceAll("side=|\"", "");
                     Duration left = Duration.between(now, Instant.ofEpochSecond(seconds.longValue()));
-                    String text = "the certificate for " + side + "s ends in " + left.toDays() + " days";
-                    String advice = "replace the files; no restart is needed";
+                    String text = "the certificate for " + side
+                            + (left.isNegative() ? "s has expired" : "s expires in " + left.toDays() + " days");
+                    String advice = "renew the certificate and replace its files; the member reloads them without"
+                            + " a restart";
                     if (left.compareTo(CERTIFICATE_FAILED) < 0) {
                         all.add(Finding.failed("certificate", memberReport.name(), text, advice));
                     } else if (left.compareTo(CERTIFICATE_WARNING) < 0) {
@@ -343,10 +368,14 @@ public record ClusterDiagnosis(List<MemberReport> members, Optional<Boolean> isA
                                 "backup",
                                 memberReport.name(),
                                 seconds == 0
-                                        ? "there is no backup"
-                                        : "the last one was made " + age.toMinutes() + " min ago",
-                                "see event=backup_failed in its log; `ctl backup verify` checks the existing ones")
+                                        ? "no backup has succeeded yet"
+                                        : "the backup is out of date: it last succeeded " + age.toMinutes()
+                                                + " min ago",
+                                "search its log for event=backup_failed to find the cause; `ctl backup verify`"
+                                        + " checks the existing backups")
                         : Finding.ok(
-                                "backup", memberReport.name(), "the last one was made " + age.toSeconds() + " s ago"));
+                                "backup",
+                                memberReport.name(),
+                                "the backup last succeeded " + age.toSeconds() + " s ago"));
     }
 }

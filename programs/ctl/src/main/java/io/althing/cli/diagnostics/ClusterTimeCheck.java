@@ -34,7 +34,8 @@ final class ClusterTimeCheck {
                                     + " The jump is held back for ten minutes at most. If the clocks are wrong, set"
                                     + " them now; if they are right, wait, or run `ctl accept-clock-jump`,"
                                     + " which cannot be undone"
-                            : "the clocks were set back: check NTP. Delays and time-outs keep their length"));
+                            : "the clocks were set back; check NTP. Running delays and timeouts are not"
+                                    + " affected"));
         }
         return all;
     }

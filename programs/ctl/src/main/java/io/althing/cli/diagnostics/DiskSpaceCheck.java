@@ -36,17 +36,18 @@ final class DiskSpaceCheck {
             return Finding.warning(
                     CHECK,
                     member,
-                    text + ", and old versions take " + ByteSize.of(old),
-                    "use `ctl compact REVISION` and start members with --auto-compaction-retention 1h: writes are"
-                            + " refused when the disk is nearly full");
+                    "the disk is filling up: " + text + ", and old versions take " + ByteSize.of(old),
+                    "delete old versions with `ctl compact REVISION`, and start the members with"
+                            + " --auto-compaction-retention 1h; writes are refused when the disk is nearly full");
         }
         return free < wanted
                 ? Finding.warning(
                         CHECK,
                         member,
-                        text + ", and the quota allows " + ByteSize.of(wanted) + " more",
-                        "free disk space, or lower --quota-backend-bytes: writes are refused when the disk is nearly"
-                                + " full")
+                        "the disk may fill up: only " + text + ", but the quota allows " + ByteSize.of(wanted)
+                                + " more data",
+                        "free disk space, or lower --quota-backend-bytes; writes are refused when the"
+                                + " disk is nearly full")
                 : Finding.ok(CHECK, member, text);
     }
 
@@ -56,8 +57,8 @@ final class DiskSpaceCheck {
                 ? Finding.warning(
                         CHECK,
                         member,
-                        text,
-                        "free space there, or enlarge the disk: writes are refused when it is nearly full")
+                        "only " + text + ", and it should have " + ByteSize.of(JOURNAL_BYTES) + " free",
+                        "free space on that disk, or enlarge it; writes are refused when it is nearly" + " full")
                 : Finding.ok(CHECK, member, text);
     }
 }

@@ -36,8 +36,10 @@ final class FeatureLevelCheck {
                 .map(each -> Finding.warning(
                         CHECK,
                         name(each.getKey()),
-                        "it holds the cluster at feature level " + inUse + ", and others support " + highest,
-                        "upgrade it, raise its --feature-level-max, or start or remove it if it has never run"))
+                        "it holds the cluster at feature level " + inUse + ", although other members support level "
+                                + highest,
+                        "upgrade the member, or raise its --feature-level-max; if it has never run,"
+                                + " start it or remove it"))
                 .toList();
         return behind.isEmpty() ? List.of(Finding.ok(CHECK, "cluster", "it uses feature level " + inUse)) : behind;
     }

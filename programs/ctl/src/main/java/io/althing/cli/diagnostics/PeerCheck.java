@@ -27,15 +27,14 @@ record PeerCheck(List<MemberReport> members) {
                         "peers",
                         memberReport.name(),
                         all.isEmpty()
-                                ? "it has no peers that respond"
-                                : "it reaches all " + all.size() + " that respond")
+                                ? "no other member responds, so there is no connection to check"
+                                : "it reaches all " + all.size() + " other members that respond")
                 : Finding.failed(
                         "peers",
                         memberReport.name(),
-                        "it does not reach " + String.join(", ", broken),
-                        "check that they run, then host names, firewalls and certificates between the two: both logs"
-                                + " show what"
-                                + " was refused");
+                        "it cannot connect to " + String.join(", ", broken),
+                        "check the host names, firewalls and certificates between these members; their"
+                                + " logs show why a connection was refused");
     }
 
     /// Returns the name of the member with this hexadecimal id, or the id itself if that member did
@@ -61,8 +60,9 @@ record PeerCheck(List<MemberReport> members) {
                 all.add(Finding.warning(
                         "behind",
                         to,
-                        "it lacks " + lag.longValue() + " entries of the leader's log",
-                        "after a restart it catches up by itself; otherwise check its disk and its network"));
+                        "it is far behind: it lacks " + lag.longValue() + " entries of the leader's log",
+                        "if the member has just restarted, wait until it has caught up; otherwise"
+                                + " check its disk and its network"));
             }
         });
         return all;

@@ -45,7 +45,7 @@ final class WorkloadCheck {
                 (service, count) -> Finding.warning(
                         "instances",
                         service,
-                        "instances with a failing health check: " + count.longValue(),
+                        count.longValue() + " instance(s) of this service fail a health check",
                         "`ctl services show SERVICE` shows the checks and their output"));
         report(
                 "althing_datacenter_age_seconds",
@@ -54,8 +54,9 @@ final class WorkloadCheck {
                 (name, age) -> Finding.warning(
                         "datacenter",
                         name,
-                        "the copy of its services is " + time(age) + " old",
-                        "check that its members run, and that the leader here can reach them"));
+                        "the local copy of its services is out of date: it is " + time(age) + " old",
+                        "check that the members of that data centre are running, and that this"
+                                + " cluster's leader can reach them"));
     }
 
     private void messages(Instant now) {
@@ -66,7 +67,7 @@ final class WorkloadCheck {
                 (group, count) -> Finding.warning(
                         "dead-letters",
                         group,
-                        "messages that no consumer could process: " + count.longValue(),
+                        "its consumers could not process " + count.longValue() + " message(s)",
                         "read them with `ctl topic read GROUP.dead-letters`, fix the consumer, then"
                                 + " `ctl group replay GROUP TOPIC`"));
         Map<String, Double> waits = new TreeMap<>();
@@ -80,8 +81,9 @@ final class WorkloadCheck {
                 (group, seconds) -> Finding.warning(
                         "consumer-lag",
                         group,
-                        "its oldest message has waited for " + time(seconds),
-                        "start its consumers, or more of them; `ctl group list` shows what waits"));
+                        "its consumers are behind: the oldest message has waited for " + time(seconds),
+                        "check that the consumers are running, or start more of them; `ctl group list`"
+                                + " shows how many messages are waiting"));
         report(
                 "althing_topic_quota_used",
                 "topic",
@@ -89,8 +91,9 @@ final class WorkloadCheck {
                 (topic, share) -> Finding.warning(
                         "topic-quota",
                         topic,
-                        "it uses " + Math.round(100 * share) + " % of its quota",
-                        "raise the quota or shorten the retention: a full topic refuses messages"));
+                        "the topic is nearly full: it uses " + Math.round(100 * share) + " % of its quota",
+                        "raise the quota with `ctl topic quota`, or shorten the retention with `ctl"
+                                + " topic retention`; a full topic rejects new messages"));
     }
 
     private void others() {
@@ -101,7 +104,8 @@ final class WorkloadCheck {
                 (_, count) -> Finding.warning(
                         "transactions",
                         "cluster",
-                        "branches whose calls keep failing: " + count.longValue(),
+                        count.longValue() + " branch(es) of transactions are stuck, because the calls to their"
+                                + " participants keep failing",
                         "`ctl tx list --stuck` shows them; repair the participant, or finish the branch with"
                                 + " `ctl tx resolve`"));
         report(
@@ -111,8 +115,10 @@ final class WorkloadCheck {
                 (user, count) -> Finding.warning(
                         "limits",
                         user,
-                        "requests that its limits have delayed or refused lately: " + count.longValue(),
-                        "`ctl limit usage` names the limit; slow the client down, or use `ctl limit set`"));
+                        "this user has hit a limit: " + count.longValue()
+                                + " request(s) were recently delayed or refused",
+                        "`ctl limit usage` shows which limit; slow the client down, or raise the limit"
+                                + " with `ctl limit set`"));
     }
 
     /// Groups the samples of a metric by a label, and adds a finding for each group whose highest

@@ -37,13 +37,13 @@ public final class DelCommand implements Callable<Integer>, HasArguments {
         Keys keys = isPrefix ? Keys.prefix(commonOptions.bytes(key)) : Keys.one(commonOptions.key(key));
         try (Althing althing = commonOptions.connect()) {
             if (isPrefix && !isSure) {
-                ask(althing.kv().count(keys).await());
+                confirm(althing.kv().count(keys).await());
             }
             Result.Deleted deleted = althing.kv().delete(Delete.of(keys)).await();
             if (deleted.count() == 0) {
                 throw CommandFailure.failed(missing());
             }
-            say(deleted);
+            printResult(deleted);
         }
         return 0;
     }
@@ -53,7 +53,7 @@ public final class DelCommand implements Callable<Integer>, HasArguments {
         return what + "'" + EscapedText.escaped(commonOptions.bytes(key)) + "'; nothing was deleted";
     }
 
-    private void ask(long count) {
+    private void confirm(long count) {
         if (count == 0) {
             throw CommandFailure.failed(missing());
         }
@@ -64,7 +64,7 @@ public final class DelCommand implements Callable<Integer>, HasArguments {
         commonOptions.confirm("delete " + what, isSure);
     }
 
-    private void say(Result.Deleted deleted) {
+    private void printResult(Result.Deleted deleted) {
         if (commonOptions.isStructured()) {
             JsonObject out = new JsonObject();
             out.addProperty("deleted", deleted.count());

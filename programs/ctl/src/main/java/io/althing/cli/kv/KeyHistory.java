@@ -20,7 +20,7 @@ import java.util.Optional;
 /// @param events the most recent events, oldest first
 /// @param leftOut the number of older events that are omitted because of the limit
 record KeyHistory(Optional<KeyValue> oldest, Deque<WatchEvent> events, long leftOut) {
-    private static final Duration PATIENCE = Duration.ofMillis(20);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(20);
 
     /// Reads the history of a key by replaying a watch up to the current revision.
     ///
@@ -57,7 +57,7 @@ record KeyHistory(Optional<KeyValue> oldest, Deque<WatchEvent> events, long left
                 // Request a progress notification, because the key may never get an event that shows that the watch
                 // has reached `now`.
                 reader.askProgress();
-                for (WatchEvent event : reader.next(PATIENCE)) {
+                for (WatchEvent event : reader.next(POLL_TIMEOUT)) {
                     if (event.revision() <= now) {
                         kept.add(event);
                     }

@@ -36,7 +36,7 @@ public final class TransactionParser {
             "<", Condition.Comparison.LESS,
             ">", Condition.Comparison.GREATER);
 
-    private static final Map<String, Condition.Attribute> FIGURES = Map.of(
+    private static final Map<String, Condition.Attribute> ATTRIBUTES = Map.of(
             "ver", Condition.Attribute.VERSION,
             "version", Condition.Attribute.VERSION,
             "c", Condition.Attribute.CREATE_REVISION,
@@ -97,11 +97,11 @@ public final class TransactionParser {
         Keys key = Keys.one(one(parts.group(2), "a key"));
         Condition.Comparison comparison = named(COMPARISONS, parts.group(3), "a comparison");
         Bytes expected = one(parts.group(4), "a value");
-        String figure = parts.group(1);
-        if (figure.equals("val") || figure.equals("value")) {
+        String attribute = parts.group(1);
+        if (attribute.equals("val") || attribute.equals("value")) {
             return Condition.value(key, comparison, expected);
         }
-        Condition.Attribute meant = named(FIGURES, figure, "one of value, version, create, mod, lease");
+        Condition.Attribute meant = named(ATTRIBUTES, attribute, "one of value, version, create, mod, lease");
         return Condition.of(
                 key, meant, comparison, number(expected.utf8(), meant == Condition.Attribute.LEASE ? 16 : 10));
     }

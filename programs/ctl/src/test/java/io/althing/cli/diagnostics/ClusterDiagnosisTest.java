@@ -84,7 +84,11 @@ class ClusterDiagnosisTest {
 
         List<Finding> findings = findings(report(healthy(1), levels, 0), report(2), report(3));
 
-        assertOnly(Finding.Grade.WARNING, "feature-level", "at feature level 1, and others support 2", findings);
+        assertOnly(
+                Finding.Grade.WARNING,
+                "feature-level",
+                "at feature level 1, although other members support level 2",
+                findings);
         assertThat(findings)
                 .filteredOn(each -> each.check().equals("feature-level"))
                 .extracting(Finding::subject)
@@ -95,7 +99,11 @@ class ClusterDiagnosisTest {
     void aCommandThatFailedOrHangsIsReported() {
         String lag = "althing_apply_lag_entries 3";
         String failed = "althing_apply_failures_total 2\nalthing_apply_last_failure_index 70";
-        assertOnly(Finding.Grade.WARNING, "apply", "2, the last at index 70", withMetrics(lag, failed));
+        assertOnly(
+                Finding.Grade.WARNING,
+                "apply",
+                "2 command(s) since it started, the last at log index 70",
+                withMetrics(lag, failed));
         assertOnly(Finding.Grade.FAILED, "apply", "stuck", withMetrics(lag, "althing_apply_stuck 1"));
     }
 
@@ -179,7 +187,7 @@ class ClusterDiagnosisTest {
         assertOnly(
                 Finding.Grade.WARNING,
                 "disk",
-                "99 % of 1000 syncs took at most 32.0 ms",
+                "too slow: the 99th percentile of its 1000 syncs is 32.0 ms, and should be" + " below 10.0 ms",
                 withMetrics("le=\"0.002\"", "le=\"0.032\""));
         assertOnly(Finding.Grade.FAILED, "disk", "512.0 ms", withMetrics("le=\"0.002\"} 995", "le=\"0.002\"} 900"));
     }
@@ -208,7 +216,7 @@ class ClusterDiagnosisTest {
 
     @Test
     void unreachablePeersAreNamed() {
-        assertOnly(Finding.Grade.FAILED, "peers", "does not reach m2", withMetrics("{To=\"2\"} 1", "{To=\"2\"} 0"));
+        assertOnly(Finding.Grade.FAILED, "peers", "cannot connect to m2", withMetrics("{To=\"2\"} 1", "{To=\"2\"} 0"));
     }
 
     @Test
@@ -221,7 +229,7 @@ class ClusterDiagnosisTest {
                 assertThat(findings).allMatch(each -> each.grade() == Finding.Grade.OK);
             } else {
                 Finding.Grade grade = days == 10 ? Finding.Grade.WARNING : Finding.Grade.FAILED;
-                assertOnly(grade, "certificate", "for peers ends in " + days + " days", findings);
+                assertOnly(grade, "certificate", "for peers expires in " + days + " days", findings);
             }
         }
     }

@@ -20,7 +20,7 @@ import java.time.Duration;
 /// The new member starts with an empty data directory and receives a snapshot.
 public final class AutoRepair {
     private static final System.Logger LOG = System.getLogger(AutoRepair.class.getName());
-    private static final Duration ASK_MAX = Duration.ofSeconds(30);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
     private AutoRepair() {}
 
@@ -38,22 +38,25 @@ public final class AutoRepair {
                 .orElseThrow(() -> damage)
                 .identity();
         try (InitialPeers initialPeers = InitialPeers.of(config)) {
-            ReplacementRequest question =
+            ReplacementRequest request =
                     new ReplacementRequest(lost.clusterId(), new MemberId(lost.memberId()), lost.directory());
-            ClusterInfo told = InitialPeers.retry(() -> initialPeers.readmission(question, ASK_MAX));
-            ClusterInfo.ListedMember self = told.memberAt(config.advertisePeerUrls())
+            ClusterInfo clusterInfo =
+                    InitialPeers.retry(() -> initialPeers.requestReplacement(request, REQUEST_TIMEOUT));
+            ClusterInfo.ListedMember self = clusterInfo
+                    .memberAt(config.advertisePeerUrls())
                     .filter(member -> !member.hasStarted())
                     .orElseThrow(() -> new IOException("no new member is expected at " + config.advertisePeerUrls()));
             BootstrapInfo.ReplacedMember founder = config.isJoining()
                     ? null
                     : ClusterBootstrap.founding(config).asFounder();
-            ClusterBootstrap successor = ClusterBootstrap.expectedMember(told, self, founder);
-            Path aside = Quarantine.resetForNewMember(new LocalDisk(), successor.options(config), new SecureRandom());
+            ClusterBootstrap successor = ClusterBootstrap.expectedMember(clusterInfo, self, founder);
+            Path quarantine =
+                    Quarantine.resetForNewMember(new LocalDisk(), successor.options(config), new SecureRandom());
             LOG.log(
                     System.Logger.Level.WARNING,
                     "event=quarantined reason=\"{0}\" kept={1} member={2} old_id={3} new_id={4}",
                     damage.getMessage(),
-                    aside,
+                    quarantine,
                     config.name(),
                     Long.toHexString(lost.memberId()),
                     self.id());
@@ -61,7 +64,8 @@ public final class AutoRepair {
         } catch (IOException e) {
             throw new MemberStartException(
                     damage.getMessage() + "; no new member can take its place now (" + e.getMessage()
-                            + "): nothing is changed, start it again once the others are well",
+                            + "). Nothing was changed; start this member again when the other members are"
+                            + " healthy",
                     e);
         }
     }

@@ -27,18 +27,18 @@ import org.jspecify.annotations.Nullable;
 public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo bootstrapInfo) {
     /// How long to wait for another member's response. The timeout is long enough for a busy
     /// member.
-    private static final Duration ASK_MAX = Duration.ofSeconds(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
     /// With `--strict-reconfig-check`, how long a majority must have been connected before the
     /// membership may change. etcd uses the same time.
     private static final Duration CONNECTED_MIN = Duration.ofSeconds(5);
 
     public static ClusterBootstrap of(ServerConfig config) throws MemberStartException {
-        Optional<StoredIdentity> resident = MemberStartup.storedIdentity(config.dataDirectory());
+        Optional<StoredIdentity> stored = MemberStartup.storedIdentity(config.dataDirectory());
         // Use the stored identity, as etcd does: k3s and other programs pass --initial-cluster only at the first
         // start.
-        if (resident.isPresent() && (config.isJoining() || !config.isClusterNamed())) {
-            return of(resident.get());
+        if (stored.isPresent() && (config.isJoining() || !config.isClusterNamed())) {
+            return of(stored.get());
         }
         if (config.isJoining()) {
             return joining(config);
@@ -47,10 +47,10 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
             return founding(config, ClusterDiscovery.initialMembers(config, config.discovery()));
         }
         ClusterBootstrap founder = founding(config);
-        if (resident.isPresent()) {
-            boolean isInItsPlace =
-                    founder.asFounder().equals(resident.get().bootstrap().replacedMember());
-            return isInItsPlace ? of(resident.get()) : founder;
+        if (stored.isPresent()) {
+            boolean replacesFounder =
+                    founder.asFounder().equals(stored.get().bootstrap().replacedMember());
+            return replacesFounder ? of(stored.get()) : founder;
         }
         return founder.orReplacement(config);
     }
@@ -90,28 +90,28 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
         if (config.initialCluster().size() == 1) {
             return this;
         }
-        ClusterInfo told;
+        ClusterInfo clusterInfo;
         try (InitialPeers initialPeers = InitialPeers.of(config)) {
-            told = initialPeers.introduction(ASK_MAX);
+            clusterInfo = initialPeers.fetchClusterInfo(REQUEST_TIMEOUT);
         } catch (IOException e) {
             return this;
         }
-        Optional<ClusterInfo.ListedMember> expected = told.memberAt(config.advertisePeerUrls());
-        if (told.clusterId() != clusterId || expected.isEmpty()) {
+        Optional<ClusterInfo.ListedMember> expected = clusterInfo.memberAt(config.advertisePeerUrls());
+        if (clusterInfo.clusterId() != clusterId || expected.isEmpty()) {
             return this;
         }
         if (expected.get().hasStarted()) {
             throw new MemberStartException("data directory " + config.dataDirectory() + " is empty, but "
                     + startedElsewhere(config, expected.get()));
         }
-        return expected.get().id().equals(self) ? this : expectedMember(told, expected.get(), asFounder());
+        return expected.get().id().equals(self) ? this : expectedMember(clusterInfo, expected.get(), asFounder());
     }
 
     /// Gets this member's identity from the cluster that it joins. Retries, because the other
     /// members may not know the new member yet.
     private static ClusterBootstrap joining(ServerConfig config) throws MemberStartException {
         try (InitialPeers initialPeers = InitialPeers.of(config)) {
-            return InitialPeers.retry(() -> join(config, initialPeers.introduction(ASK_MAX)));
+            return InitialPeers.retry(() -> join(config, initialPeers.fetchClusterInfo(REQUEST_TIMEOUT)));
         } catch (IOException e) {
             throw new MemberStartException(
                     "cannot join the cluster at --initial-cluster " + config.initialCluster() + ": " + e.getMessage(),
@@ -119,22 +119,24 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
         }
     }
 
-    private static ClusterBootstrap join(ServerConfig config, ClusterInfo told) throws IOException {
+    private static ClusterBootstrap join(ServerConfig config, ClusterInfo clusterInfo) throws IOException {
         List<String> own = config.advertisePeerUrls();
-        ClusterInfo.ListedMember self = told.memberAt(own)
+        ClusterInfo.ListedMember self = clusterInfo
+                .memberAt(own)
                 .orElseThrow(
                         () -> new IOException("no member is expected at " + own + "; add it first: etcdctl member add "
                                 + config.name() + " --peer-urls=" + String.join(",", own)));
         if (self.hasStarted()) {
             throw new IOException(startedElsewhere(config, self));
         }
-        return expectedMember(told, self, null);
+        return expectedMember(clusterInfo, self, null);
     }
 
     private static String startedElsewhere(ServerConfig config, ClusterInfo.ListedMember member) {
-        return "member " + member.id() + " at " + config.advertisePeerUrls() + " has started before, with another data"
-                + " directory, and an empty one must not vote under its identity: give the directory it had, or, if"
-                + " that is lost, let a new member take its place: althing ctl member replace " + config.name();
+        return "member " + member.id() + " at " + config.advertisePeerUrls()
+                + " has started before, with another data directory. An empty directory must not"
+                + " vote under its identity. Start the member with its old directory or, if that"
+                + " is lost, replace the member: althing ctl member replace " + config.name();
     }
 
     /// Returns the identity of a new member that the cluster has added and is waiting for.
@@ -142,11 +144,12 @@ public record ClusterBootstrap(long clusterId, MemberId self, BootstrapInfo boot
     /// @param founder the founding member that the new member replaces, and whose flags it still
     ///     has; null if there is none
     static ClusterBootstrap expectedMember(
-            ClusterInfo told, ClusterInfo.ListedMember self, BootstrapInfo.@Nullable ReplacedMember founder) {
-        List<MemberOptions.InitialMember> initialMembers = told.members().stream()
+            ClusterInfo clusterInfo, ClusterInfo.ListedMember self, BootstrapInfo.@Nullable ReplacedMember founder) {
+        List<MemberOptions.InitialMember> initialMembers = clusterInfo.members().stream()
                 .map(member -> new MemberOptions.InitialMember(member.id(), member.peerUrls()))
                 .toList();
-        return new ClusterBootstrap(told.clusterId(), self.id(), new BootstrapInfo(false, initialMembers, founder));
+        return new ClusterBootstrap(
+                clusterInfo.clusterId(), self.id(), new BootstrapInfo(false, initialMembers, founder));
     }
 
     /// Returns this identity as that of a founding member that is replaced. The replacement stores

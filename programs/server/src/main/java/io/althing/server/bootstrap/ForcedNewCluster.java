@@ -50,8 +50,8 @@ public final class ForcedNewCluster {
     public static void create(ServerConfig config) throws MemberStartException {
         StoredIdentity storedIdentity = MemberStartup.storedIdentity(config.dataDirectory())
                 .orElseThrow(() -> new MemberStartException(
-                        "--force-new-cluster goes on with what a member's data directory" + " holds, and "
-                                + config.dataDirectory() + " holds nothing: give the one that survived"));
+                        "--force-new-cluster needs the data of a member, but " + config.dataDirectory()
+                                + " has none: set --data-dir to the directory of the surviving member"));
         BootstrapInfo.ReplacedMember founder = storedIdentity.bootstrap().replacedMember();
         if (founder != null && founder.clusterId() != storedIdentity.identity().clusterId()) {
             LOG.log(
@@ -60,18 +60,18 @@ public final class ForcedNewCluster {
             return;
         }
         Path root = config.dataDirectory();
-        Path making = root.resolve("new-cluster");
+        Path staging = root.resolve("new-cluster");
         try {
-            new ForcedNewCluster(config, storedIdentity).rebuild(root, making);
+            new ForcedNewCluster(config, storedIdentity).rebuild(root, staging);
         } catch (IOException e) {
-            throw new MemberStartException("cannot found a new cluster in " + root + ": " + e.getMessage(), e);
+            throw new MemberStartException("cannot create a new cluster in " + root + ": " + e.getMessage(), e);
         }
     }
 
-    private void rebuild(Path root, Path making) throws MemberStartException, IOException {
-        disk.deleteTree(making);
-        disk.createDirectories(making);
-        Path file = making.resolve("snapshot.db");
+    private void rebuild(Path root, Path staging) throws MemberStartException, IOException {
+        disk.deleteTree(staging);
+        disk.createDirectories(staging);
+        Path file = staging.resolve("snapshot.db");
         ClusterBootstrap old = ClusterBootstrap.of(storedIdentity);
         MemberOptions survivor = old.options(config);
         try (QuorumLossRecovery left = QuorumLossRecovery.open(
@@ -80,16 +80,16 @@ public final class ForcedNewCluster {
             SnapshotWriter.write(storeSnapshot, file, () -> false);
         }
         ClusterBootstrap alone = soleMember(old);
-        Path member = making.resolve("member");
+        Path member = staging.resolve("member");
         Path journal = config.journalDirectory();
         // Build the new journal on the disk of the old one, because files cannot be moved to another disk
         // atomically.
-        Path madeJournal = journal.startsWith(root)
+        Path newJournal = journal.startsWith(root)
                 ? member.resolve("journal")
                 : journal.resolveSibling(journal.getFileName() + "-new-cluster");
-        disk.deleteTree(madeJournal);
+        disk.deleteTree(newJournal);
         Store.Applied begins = SnapshotRestore.restore(
-                alone.options(config, member, madeJournal),
+                alone.options(config, member, newJournal),
                 disk,
                 new RocksDbDirectory(member.resolve("store")),
                 random,
@@ -97,8 +97,8 @@ public final class ForcedNewCluster {
                         file,
                         new SnapshotReader.RestoreOptions(SnapshotRestoreCommand.DEFAULT_REVISION_BUMP, true),
                         SnapshotReader.ReadProgress.NONE));
-        Path aside = Quarantine.replaceFiles(disk, root, journal, member, madeJournal);
-        disk.deleteTree(making);
+        Path quarantine = Quarantine.replaceFiles(disk, root, journal, member, newJournal);
+        disk.deleteTree(staging);
         LOG.log(
                 System.Logger.Level.WARNING,
                 "event=force_new_cluster old_cluster={0} cluster={1} member={2} revision={3} kept={4}"
@@ -107,7 +107,7 @@ public final class ForcedNewCluster {
                 Long.toHexString(alone.clusterId()),
                 config.name(),
                 Long.toString(begins.revision()),
-                aside);
+                quarantine);
     }
 
     /// Returns the identity of the only member of the new cluster. Both ids are new, so no member

@@ -49,7 +49,7 @@ final class InitialPeers implements AutoCloseable {
     }
 
     interface Attempt<T> {
-        T make() throws IOException;
+        T run() throws IOException;
     }
 
     /// Repeats an attempt for up to 15 seconds, because the other members may be unreachable or may
@@ -60,7 +60,7 @@ final class InitialPeers implements AutoCloseable {
         long endNanos = System.nanoTime() + TIMEOUT_NANOS;
         while (true) {
             try {
-                return attempt.make();
+                return attempt.run();
             } catch (IOException e) {
                 if (System.nanoTime() - endNanos >= 0) {
                     throw e;
@@ -75,7 +75,7 @@ final class InitialPeers implements AutoCloseable {
     ///
     /// @throws IOException if no member responds in time; the message describes the failure of one
     ///     member
-    ClusterInfo introduction(Duration timeout) throws IOException {
+    ClusterInfo fetchClusterInfo(Duration timeout) throws IOException {
         List<Callable<ClusterInfo>> requests = new ArrayList<>();
         config.initialCluster().forEach((name, urls) -> {
             if (!name.equals(config.name())) {
@@ -104,8 +104,8 @@ final class InitialPeers implements AutoCloseable {
     /// @param each the timeout for each member
     /// @throws IOException if no member agrees; the message describes the failure of the last
     ///     member
-    ClusterInfo readmission(ReplacementRequest question, Duration each) throws IOException {
-        return firstResponse(where -> call.ask(where, question, each));
+    ClusterInfo requestReplacement(ReplacementRequest request, Duration each) throws IOException {
+        return firstResponse(where -> call.ask(where, request, each));
     }
 
     private ClusterInfo firstResponse(PeerRequest peerRequest) throws IOException {

@@ -95,7 +95,8 @@ final class AuthTokenParser {
         byte[] secret = Pem.file(Path.of(own));
         if (secret.length < SECRET_BYTES_MIN) {
             throw new UsageException(FLAG + ": the secret in " + own + " has " + secret.length + " bytes; "
-                    + SECRET_BYTES_MIN + " at least can not be guessed: openssl rand -out " + own + " 64");
+                    + SECRET_BYTES_MIN + " or more are needed, so that it cannot be guessed. Create one with: openssl"
+                    + " rand -out " + own + " 64");
         }
         Key key = new SecretKeySpec(secret, "HMAC");
         return new JwtOptions(method, key, key, life);

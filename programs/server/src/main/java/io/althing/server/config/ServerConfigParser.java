@@ -230,7 +230,8 @@ public final class ServerConfigParser {
             }
         }
         if (members.size() > 7) {
-            configErrors.add("--initial-cluster names " + members.size() + " members; at most 7 found a cluster");
+            configErrors.add(
+                    "--initial-cluster names " + members.size() + " members; a new cluster can have at most 7");
         }
         return members;
     }
@@ -246,7 +247,7 @@ public final class ServerConfigParser {
         for (String url : urls(Setting.LISTEN_METRICS_URLS)) {
             if (tls.clients() == null && Peer.Endpoint.of(url).isEncrypted()) {
                 configErrors.add("--listen-metrics-urls has " + url
-                        + ", which shows the certificate for clients: give --cert-file and --key-file, or --auto-tls");
+                        + ", which needs the certificate for clients: give --cert-file and --key-file, or --auto-tls");
             }
         }
     }

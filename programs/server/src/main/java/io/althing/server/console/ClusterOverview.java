@@ -233,23 +233,23 @@ public final class ClusterOverview implements AutoCloseable {
             return memberOverview.status();
         }
         try {
-            JsonElement told =
+            JsonElement response =
                     JsonParser.parseString(ask(view.peerUrls(), MemberInfoRequest.Topic.STATUS, OVERVIEW_TIMEOUT));
-            if (told.isJsonObject()) {
-                return told.getAsJsonObject();
+            if (response.isJsonObject()) {
+                return response.getAsJsonObject();
             }
             // A member sends an empty response until its start is complete.
-            throw new IOException(told.isJsonNull() ? "it is still starting" : "its status is not a JSON object");
+            throw new IOException(response.isJsonNull() ? "it is still starting" : "its status is not a JSON object");
         } catch (JsonParseException e) {
             throw new IOException("its status is not valid JSON", e);
         }
     }
 
-    private String ask(List<String> peerUrls, MemberInfoRequest.Topic topic, Duration patience) throws IOException {
+    private String ask(List<String> peerUrls, MemberInfoRequest.Topic topic, Duration timeout) throws IOException {
         @Nullable IOException failed = null;
         for (String url : peerUrls) {
             try {
-                return call().ask(Peer.Endpoint.of(url), new MemberInfoRequest(clusterId, topic), patience);
+                return call().ask(Peer.Endpoint.of(url), new MemberInfoRequest(clusterId, topic), timeout);
             } catch (IOException e) {
                 failed = e;
             }

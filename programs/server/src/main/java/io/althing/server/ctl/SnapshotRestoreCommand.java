@@ -84,15 +84,15 @@ public final class SnapshotRestoreCommand {
         boolean isFromBackup = flagValues.flags().containsKey("from");
         Path file = isFromBackup ? null : file(flagValues);
         Path target = target(flagValues);
-        Path making = target.resolveSibling(target.getFileName() + ".restoring");
+        Path staging = target.resolveSibling(target.getFileName() + ".restoring");
         Path replaying = target.resolveSibling(target.getFileName() + ".replaying");
-        MemberOptions options = serveFlagParser.member(serveFlags(flagValues, making));
+        MemberOptions options = serveFlagParser.member(serveFlags(flagValues, staging));
         if (file != null && !flagValues.is("skip-hash-check")) {
             try (ProgressLine progressLine = new ProgressLine(terminal, "checking")) {
                 SnapshotFile.verify(file, share(progressLine));
             }
         }
-        createDirectory(making);
+        createDirectory(staging);
         try {
             PointInTimeSnapshot source =
                     file == null ? replay(flagValues, replaying) : new PointInTimeSnapshot(file, "", "from this file");
@@ -100,11 +100,11 @@ public final class SnapshotRestoreCommand {
             try (ProgressLine progressLine = new ProgressLine(terminal, "restoring")) {
                 applied = restore(options, SnapshotReader.content(source.file(), restoreOptions, share(progressLine)));
             }
-            Files.move(making, target, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(staging, target, StandardCopyOption.ATOMIC_MOVE);
             sync(target.getParent());
             return summary(options, target, applied, source);
         } finally {
-            delete(making);
+            delete(staging);
             if (isFromBackup) {
                 delete(replaying);
             }
@@ -219,17 +219,17 @@ public final class SnapshotRestoreCommand {
                 content);
     }
 
-    private static void createDirectory(Path making) throws IOException {
-        if (Files.exists(making)) {
-            throw CommandFailure.failed(making + " exists: another restore is running, or one was interrupted;"
+    private static void createDirectory(Path staging) throws IOException {
+        if (Files.exists(staging)) {
+            throw CommandFailure.failed(staging + " exists: another restore is running, or one was interrupted;"
                     + " delete it if none is, and try again");
         }
-        Path parent = making.getParent();
+        Path parent = staging.getParent();
         if (parent != null) {
             Files.createDirectories(parent);
         }
         Files.createDirectory(
-                making, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                staging, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     private static void sync(@Nullable Path directory) throws IOException {

@@ -43,8 +43,9 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     /// The response to a gateway request whose client certificate names a user. As in etcd, the
     /// request is rejected even if it also has a token.
     private static final String CERTIFICATE_IGNORED =
-            "the certificate of this connection names a user (its common name), which "
-                    + "the gateway does not take; come with a certificate without a common name, and a token\n";
+            "the client certificate names a user in its common name, but the gateway does"
+                    + " not support login by certificate; use a certificate without a common name,"
+                    + " and send a token\n";
 
     private static final String NOT_READY =
             "this member has not caught up with the cluster yet; try again, or another member\n";

@@ -78,7 +78,7 @@ public final class Tracing extends ServerStreamTracer.Factory implements AutoClo
                                 .build())
                         .build())
                 .build());
-        writes.listenerSource(tracing::witness);
+        writes.listenerSource(tracing::listenerForCurrentCall);
         return tracing;
     }
 
@@ -119,7 +119,7 @@ public final class Tracing extends ServerStreamTracer.Factory implements AutoClo
         }
     }
 
-    private WriteLatencyMetrics.@Nullable Listener witness() {
+    private WriteLatencyMetrics.@Nullable Listener listenerForCurrentCall() {
         Span call = SPAN.get();
         return call == null || !call.getSpanContext().isSampled() ? null : batch -> stages(call, batch);
     }

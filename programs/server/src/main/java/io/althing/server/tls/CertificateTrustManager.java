@@ -26,8 +26,8 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
     private final RevocationLists revocationLists;
 
     private CertificateTrustManager(
-            X509ExtendedTrustManager usual, TlsOptions.TrustOptions trustOptions, RevocationLists revocationLists) {
-        this.delegate = usual;
+            X509ExtendedTrustManager standard, TlsOptions.TrustOptions trustOptions, RevocationLists revocationLists) {
+        this.delegate = standard;
         this.trustOptions = trustOptions;
         this.revocationLists = revocationLists;
     }
@@ -36,10 +36,10 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
         RevocationLists revocationLists =
                 trustOptions.revoked() == null ? RevocationLists.NONE : RevocationLists.read(trustOptions.revoked());
         return new CertificateTrustManager(
-                usual(Pem.certificates(trustOptions.authorities())), trustOptions, revocationLists);
+                standard(Pem.certificates(trustOptions.authorities())), trustOptions, revocationLists);
     }
 
-    private static X509ExtendedTrustManager usual(List<X509Certificate> authorities) throws IOException {
+    private static X509ExtendedTrustManager standard(List<X509Certificate> authorities) throws IOException {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);

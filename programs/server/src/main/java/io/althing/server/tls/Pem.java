@@ -103,13 +103,14 @@ public final class Pem {
             if (block.type.endsWith("PRIVATE KEY")) {
                 if (block.type.startsWith("ENCRYPTED") || block.text.contains("ENCRYPTED")) {
                     throw new IOException("the key in " + file + " is encrypted, which is not supported; "
-                            + "write it without one: openssl pkey -in " + file);
+                            + "decrypt it with: openssl pkey -in " + file);
                 }
                 byte[] key = pkcs8(file, block);
                 PrivateKey made = key(factory -> factory.generatePrivate((KeySpec) new PKCS8EncodedKeySpec(key)));
                 if (made == null) {
-                    throw new IOException("the key in " + file + " is of no kind that is known here (RSA, EC on P-256, "
-                            + "P-384 or P-521, Ed25519), or damaged");
+                    throw new IOException("the key in " + file
+                            + " is damaged or has an unsupported type; supported are RSA, EC on P-256, P-384"
+                            + " or P-521, and Ed25519");
                 }
                 return made;
             }

@@ -139,7 +139,7 @@ class SlowPeerTest {
                     "--initial-cluster=a=http://127.0.0.1:" + silent.getLocalPort() + ",busy=" + url
                             + ",new=http://127.0.0.1:1"));
             try (InitialPeers initialPeers = InitialPeers.of(config)) {
-                assertThat(initialPeers.introduction(Duration.ofMinutes(1)).memberAt(List.of(url)))
+                assertThat(initialPeers.fetchClusterInfo(Duration.ofMinutes(1)).memberAt(List.of(url)))
                         .isPresent();
             }
         }

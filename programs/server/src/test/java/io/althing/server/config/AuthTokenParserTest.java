@@ -60,7 +60,7 @@ class AuthTokenParserTest {
         Files.writeString(secret, "secret");
         assertThatThrownBy(() -> AuthTokenParser.jwt("jwt,sign-method=HS256,priv-key=" + secret))
                 .isInstanceOf(UsageException.class)
-                .hasMessageContaining("has 6 bytes; 32 at least");
+                .hasMessageContaining("has 6 bytes; 32 or more are needed");
     }
 
     @Test

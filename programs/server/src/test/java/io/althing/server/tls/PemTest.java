@@ -88,7 +88,7 @@ class PemTest {
                 .hasMessageStartingWith("the key in " + damaged + " is damaged");
         Path unknown = written("PRIVATE KEY", new byte[9]);
         assertThatThrownBy(() -> Pem.privateKey(unknown))
-                .hasMessageStartingWith("the key in " + unknown + " is of no kind that is known here");
+                .hasMessageStartingWith("the key in " + unknown + " is damaged or has an unsupported type");
         Path dsa = written("DSA PRIVATE KEY", new byte[9]);
         assertThatThrownBy(() -> Pem.privateKey(dsa)).hasMessageContaining("DSA PRIVATE KEY, which is not supported");
         Path cut = Files.writeString(root.resolve("cut.pem"), "-----BEGIN CERTIFICATE-----\nAAAA");

@@ -158,6 +158,6 @@ class ForceNewClusterTest {
         TestCluster cluster = TestCluster.ofProcesses(root, 1);
         Process withoutData = forceNewCluster(cluster, 0);
         assertThat(ChildProgram.awaitExit(withoutData)).isEqualTo(REFUSED);
-        assertThat(Files.readString(cluster.log(0))).contains("holds nothing: give the one that survived");
+        assertThat(Files.readString(cluster.log(0))).contains("has none: set --data-dir to the directory");
     }
 }
