@@ -6,37 +6,39 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a source has: the parts that move, and what does not carry over.
+/// The result of reading a source system: the parts to copy, and notes about the data that will not
+/// be copied.
 public final class Inventory {
     private static final int EXAMPLES_MAX = 3;
 
-    /// Something that does not carry over.
+    /// A note about one kind of data that will not be copied.
     ///
-    /// @param examples names of the first items; none if the items are not counted
+    /// @param examples the names of the first few items; empty for a general note, which has no
+    ///     count
     record Omission(String kind, String advice, long count, List<String> examples) {}
 
     private final List<Part<?>> parts = new ArrayList<>();
     private final Map<String, Omission> omissions = new LinkedHashMap<>();
     private long leftOut;
 
-    /// Adds a part. Parts are written in this order.
+    /// Adds a part. Parts are written in the order in which they are added.
     public void add(Part<?> part) {
         parts.add(part);
     }
 
-    /// Records one item of the source's data that is not copied, or only in part. The command then
-    /// does not exit with 0.
+    /// Records an item that is not copied, or is copied only in part. The command then exits with a
+    /// non-zero code.
     ///
-    /// @param kind in the plural, such as `sessions`
-    /// @param name of the item, without secrets
+    /// @param kind the kind of item in the plural, such as `sessions`
+    /// @param name the name of the item, which must not contain secrets
     /// @param advice what happens instead, or what the operator can do
     public void omit(String kind, String name, String advice) {
         leftOut++;
         mention(kind, name, advice);
     }
 
-    /// Names an item that the operator should know of, but that does not count as data left out.
-    /// Items of one kind are counted.
+    /// Records an item that the operator should know about. Unlike [#omit], it does not affect the
+    /// exit code. Items of the same kind are counted and reported together.
     public void mention(String kind, String name, String advice) {
         Omission known = omissions.getOrDefault(kind, new Omission(kind, advice, 0, List.of()));
         List<String> examples = new ArrayList<>(known.examples());

@@ -25,8 +25,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
-/// A system that responds with JSON over HTTP. Errors name the request without its query, which may have
-/// secrets.
+/// An HTTP client for a server that responds with JSON. Error messages omit the query of a request,
+/// because it may contain secrets.
 public final class JsonServer implements AutoCloseable {
     private static final int RESPONSE_BYTES_MAX = 256 << 20;
     private static final int SHOWN_LENGTH_MAX = 200;
@@ -37,7 +37,7 @@ public final class JsonServer implements AutoCloseable {
     private final HttpClient client;
     private final Map<String, String> headers = new TreeMap<>();
 
-    /// A response with another status than 200.
+    /// Thrown if the server responds with a status other than 200.
     public static final class Refused extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -53,7 +53,9 @@ public final class JsonServer implements AutoCloseable {
         }
     }
 
-    /// @param base the URL in front of all paths
+    /// Creates a client for one server.
+    ///
+    /// @param base the URL that is put in front of every path
     public JsonServer(String base, SSLContext tls, Duration timeout) {
         this.base = base;
         this.timeout = timeout;
@@ -64,12 +66,12 @@ public final class JsonServer implements AutoCloseable {
                 .build();
     }
 
-    /// Sends a header with each further request.
+    /// Sets a header that is sent with all later requests.
     public void setHeader(String name, String value) {
         headers.put(name, value);
     }
 
-    /// Returns a text as a part of a path or a query.
+    /// URL-encodes a string for use in a path or a query.
     public static String encoded(String text) {
         return URLEncoder.encode(text, UTF_8).replace("+", "%20");
     }
@@ -80,12 +82,12 @@ public final class JsonServer implements AutoCloseable {
                 .collect(Collectors.joining("&"));
     }
 
-    /// Returns null in JSON for an empty body.
+    /// Sends a GET request and parses the response. An empty body is returned as `JsonNull`.
     public JsonElement get(String path, Map<String, String> parameters) throws IOException {
         return parsed(path, send(path, request(path + (parameters.isEmpty() ? "" : "?" + query(parameters)))));
     }
 
-    /// Sends a form, and reads JSON.
+    /// Posts a URL-encoded form and parses the JSON response.
     public JsonElement post(String path, Map<String, String> form) throws IOException {
         var request = request(path)
                 .header("Content-Type", "application/x-www-form-urlencoded")
@@ -93,7 +95,8 @@ public final class JsonServer implements AutoCloseable {
         return parsed(path, send(path, request));
     }
 
-    /// Sends a form in parts, whose texts do not grow by escapes, and ignores the body of the response.
+    /// Sends a form as `multipart/form-data`, and ignores the body of the response. Unlike URL
+    /// encoding, this format does not make the values longer.
     public void write(String method, String path, Map<String, String> form) throws IOException {
         var body = new StringBuilder();
         form.forEach((name, value) -> body.append("--" + BOUNDARY + "\r\nContent-Disposition: form-data; name=\"" + name
@@ -140,18 +143,21 @@ public final class JsonServer implements AutoCloseable {
         }
     }
 
-    /// Returns a field as a text; empty if it is missing or null.
+    /// Returns a field of an object as a string, or an empty string if the field is missing or
+    /// null.
     public static String text(JsonElement object, String name) {
         return field(object, name) instanceof JsonPrimitive value ? value.getAsString() : "";
     }
 
-    /// Returns null in JSON if it is missing.
+    /// Returns a field of an object, or `JsonNull` if the field is missing.
     public static JsonElement field(JsonElement object, String name) {
         return object instanceof JsonObject fields && fields.has(name) ? fields.get(name) : JsonNull.INSTANCE;
     }
 
-    /// @param what the list has, in the plural
-    /// @throws IOException if it is no list of objects
+    /// Returns the elements of a JSON array of objects.
+    ///
+    /// @param what the kind of element in the plural, for the error message
+    /// @throws IOException if the value is not an array of objects
     public static List<JsonElement> list(JsonElement array, String what) throws IOException {
         if (array instanceof JsonArray items && items.asList().stream().allMatch(JsonElement::isJsonObject)) {
             return items.asList();
@@ -159,7 +165,8 @@ public final class JsonServer implements AutoCloseable {
         throw new IOException("the source has no list of " + what + " where this system has one");
     }
 
-    /// Returns the fields of an object as texts; none for anything else.
+    /// Returns the fields of a JSON object as strings. The map is empty if the value is not an
+    /// object.
     public static SortedMap<String, String> texts(JsonElement object) {
         SortedMap<String, String> texts = new TreeMap<>();
         if (object instanceof JsonObject fields) {

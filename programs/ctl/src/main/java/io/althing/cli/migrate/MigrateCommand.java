@@ -22,12 +22,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Moves the data of another system into the cluster. All of the source is read and compared with the
-/// cluster before the first write, so a damaged source or a conflict changes nothing. Only what is
-/// missing is written, so a second run continues the first.
+/// The base class of the `migrate from` commands, which copy the data of another system into the
+/// cluster.
 ///
-/// A system says how its data is read: it fills an [Inventory], and throws an [IOException] that names
-/// the cause if the source is damaged, of another system, or cannot be reached.
+/// The whole source is read and compared with the cluster before the first write, so a damaged
+/// source or a conflict changes nothing. Items that the cluster already has are not written again,
+/// so a second run continues an interrupted one.
+///
+/// A subclass reads its system's data into an [Inventory]. It throws an [IOException] that names
+/// the cause if the source is damaged, belongs to another system, or cannot be reached.
 public abstract class MigrateCommand extends ClusterCommand {
     private final String system;
     private final String addressLabel;
@@ -39,10 +42,13 @@ public abstract class MigrateCommand extends ClusterCommand {
     private boolean isReplacing;
     private boolean isComparing;
 
-    /// @param system the name of the command, such as `etcd`
-    /// @param addressLabel the form of `--from`, such as `HOST:PORT`
-    /// @param fileDescription which files are read
-    /// @param description one sentence that says what moves
+    /// Creates the command for one source system.
+    ///
+    /// @param system the name of the subcommand, such as `etcd`
+    /// @param addressLabel the placeholder for the value of `--from` in the help text, such as
+    ///     `HOST:PORT`
+    /// @param fileDescription the help text that says which files the command reads
+    /// @param description the help text that says which data the command copies
     protected MigrateCommand(
             Terminal terminal, String system, String addressLabel, String fileDescription, String description) {
         super(terminal);
@@ -52,25 +58,30 @@ public abstract class MigrateCommand extends ClusterCommand {
         this.description = description;
     }
 
-    /// Reads a file or a directory, which exists. Writes nothing.
+    /// Reads the source from a file or directory, which is known to exist, into the inventory. Must
+    /// not write anything.
     protected abstract void readFile(Path file, Althing althing, Inventory inventory) throws IOException;
 
-    /// Reads a running system. Writes nothing. Called again for the comparison at the end, so that it
-    /// shows what clients have changed there meanwhile.
+    /// Reads a running system into the inventory. Must not write anything. It is called a second
+    /// time for the final comparison, which therefore detects what clients have changed in the
+    /// source meanwhile.
     protected abstract void readRunning(String address, Althing althing, Inventory inventory) throws IOException;
 
-    /// Returns the password or the token for the running system; empty for none. It is no option,
-    /// because other users of a machine can see those.
+    /// Returns the password or token for the running source system, or an empty string. It comes
+    /// from an environment variable, because other users of the machine can see command-line
+    /// options.
     protected final String sourcePassword() {
         return commonOptions.terminal().variable("ALTHING_FROM_PASSWORD");
     }
 
-    /// Returns whether this run only compares, so that it needs no consent to what a copy would do.
+    /// Returns whether `--compare` was given. Such a run writes nothing, so it does not need
+    /// options such as `--make-permanent`.
     protected final boolean isComparing() {
         return isComparing;
     }
 
-    /// Closes what the reads have opened. Called once, at the end.
+    /// Closes the resources that the read methods have opened. It is called once, when the command
+    /// ends.
     protected void close() throws IOException {}
 
     @Override

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// One pass over the items of a part: compares each with the cluster, and may write it.
+/// One pass over the items of a [Part]. It compares each item with the cluster, optionally writes
+/// it, and counts the results.
 final class PartRun<T> {
     private static final long BATCH_BYTES_MAX = 256 << 10;
     private static final int EXAMPLES_MAX = 5;
@@ -28,8 +29,10 @@ final class PartRun<T> {
         this.toWrite = toWrite;
     }
 
-    /// @param activity for the progress line, such as `copying`
-    /// @param toWrite the items that are written; empty to compare only
+    /// Runs a pass over a part and returns its counts.
+    ///
+    /// @param activity the word for the progress line, such as `copying`
+    /// @param toWrite the comparison results for which an item is written; empty to only compare
     static <T> PartRun<T> of(Part<T> part, Terminal terminal, String activity, Set<Match> toWrite) throws IOException {
         var run = new PartRun<>(part, toWrite);
         try (var progress = new ProgressLine(terminal, activity + " " + part.kind())) {
@@ -78,7 +81,7 @@ final class PartRun<T> {
         }
     }
 
-    /// Prepares the part for the writes that this pass has found to be due.
+    /// Calls [Part#prepare] if this pass has found items that need to be written.
     void prepare() throws IOException {
         if (count(Match.EQUAL) < total()) {
             part.prepare(count(Match.DIFFERENT) > 0);
@@ -101,7 +104,8 @@ final class PartRun<T> {
         return written;
     }
 
-    /// Names the first items that compare in this way, such as `keys: a, b and 7 more`.
+    /// Returns the names of the first items with this comparison result, such as `keys: a, b and 7
+    /// more`.
     String examples(Match match) {
         List<String> names = examples.getOrDefault(match, List.of());
         long more = count(match) - names.size();

@@ -14,7 +14,7 @@ public record SingleItems<T>(
         Match of(T item) throws IOException;
     }
 
-    /// Makes the cluster have an item.
+    /// Writes one item to the cluster.
     public interface Writer<T> {
         void write(T item) throws IOException;
     }

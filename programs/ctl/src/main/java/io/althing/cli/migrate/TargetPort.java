@@ -11,7 +11,8 @@ import java.net.URI;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 
-/// The option `--to`, for a system whose data is written through the port of its own protocol.
+/// The option `--to`. It names the cluster's port for a protocol, for migrations that write their
+/// data through the source system's own protocol.
 public final class TargetPort implements HasArguments {
     private final CommonOptions options;
     private final String protocol;
@@ -19,7 +20,10 @@ public final class TargetPort implements HasArguments {
     private final int defaultPort;
     private String address = "";
 
-    /// @param plainScheme such as `http`; with an `s` it stands for TLS
+    /// Creates the option for one protocol.
+    ///
+    /// @param plainScheme the URL scheme without TLS, such as `http`; the scheme with TLS has an
+    ///     additional `s`
     public TargetPort(CommonOptions options, String protocol, String plainScheme, int defaultPort) {
         this.options = options;
         this.protocol = protocol;
@@ -37,7 +41,8 @@ public final class TargetPort implements HasArguments {
                 value -> address = value);
     }
 
-    /// Returns an address of this protocol with its scheme and its port.
+    /// Parses an address of this protocol, and adds the default scheme and port if they are
+    /// missing.
     public URI parse(String given) {
         URI uri = URI.create(given.contains("://") ? given : plainScheme + "://" + given);
         if (uri.getHost() == null
@@ -50,9 +55,9 @@ public final class TargetPort implements HasArguments {
                 uri.getScheme() + "://" + uri.getHost() + ":" + (uri.getPort() < 0 ? defaultPort : uri.getPort()));
     }
 
-    /// Returns where the cluster serves the protocol.
+    /// Returns the address at which the cluster serves the protocol.
     ///
-    /// @throws IOException if the user's password would leave this machine unencrypted
+    /// @throws IOException if the user's password would be sent to another machine unencrypted
     public URI uri() throws IOException {
         String first = options.addresses().getFirst();
         URI endpoint = URI.create(first.contains("://") ? first : "http://" + first);
@@ -67,13 +72,14 @@ public final class TargetPort implements HasArguments {
         return uri;
     }
 
-    /// Returns the failure for a port that another program serves, often the old system itself.
+    /// Returns the error for a target port that belongs to another program, which is often the old
+    /// system itself.
     public IOException notAMember() throws IOException {
         return new IOException("the server at " + uri() + " is not a member of Althing: give --to with the address"
                 + " where a member serves the protocol " + protocol);
     }
 
-    /// Returns TLS as for the cluster's client port.
+    /// Returns a TLS context with the same certificates as for the cluster's client port.
     public SSLContext tls() {
         return PemSslContext.of(options);
     }

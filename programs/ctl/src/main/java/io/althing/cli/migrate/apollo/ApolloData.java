@@ -22,7 +22,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// What moves from Apollo, by the names that the cluster has for it.
+/// Collects the namespaces and access keys that are read from Apollo, under the names that they get
+/// in the cluster.
 final class ApolloData {
     private static final int TEXT_LENGTH_MAX = 1 << 20;
 
@@ -44,8 +45,11 @@ final class ApolloData {
         return new ConfigName(organisation, app, environment.toLowerCase(Locale.ROOT), cluster, namespace);
     }
 
-    /// @param namespace without `.properties`
-    /// @param items the namespace's own. A file in another format has only the item `content`
+    /// Adds a namespace with its items.
+    ///
+    /// @param namespace the name of the namespace, without `.properties`
+    /// @param items the namespace's own items, without inherited ones. A namespace in a format
+    ///     other than properties has the single item `content`.
     void addNamespace(String environment, String app, String cluster, String namespace, Map<String, String> items)
             throws IOException {
         ConfigFile.Format format = format(namespace);
@@ -74,7 +78,7 @@ final class ApolloData {
         properties.putAll(items);
         var text = new StringWriter();
         properties.store(text, null);
-        // The first line is the date.
+        // Skip the first line, in which Properties writes the current date.
         return text.toString().lines().skip(1).map(line -> line + "\n").collect(Collectors.joining());
     }
 

@@ -23,8 +23,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// `migrate from apollo`. A running Apollo is read at the admin service of an environment: only that one
-/// tells the access keys, and which application owns a public namespace.
+/// The command `migrate from apollo`. A running Apollo is read through the admin service of one
+/// environment, because only that service returns the access keys and the application that owns a
+/// public namespace.
 public final class ApolloMigration extends MigrateCommand {
     private static final int PAGE_SIZE = 100;
 
@@ -137,7 +138,8 @@ public final class ApolloMigration extends MigrateCommand {
         }
     }
 
-    /// Apollo has them from version 1.6 on.
+    /// Returns the access keys of an application. The list is empty for Apollo before 1.6, which
+    /// has no access keys.
     private static List<JsonElement> accessKeys(JsonServer source, String app) throws IOException {
         try {
             return list(source.get(app + "/accesskeys", Map.of()), "access keys");

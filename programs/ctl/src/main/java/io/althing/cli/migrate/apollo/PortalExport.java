@@ -64,7 +64,7 @@ final class PortalExport {
         }
         JsonElement content = json(zip, entry);
         Map<String, String> items = new TreeMap<>();
-        // A file without an item is empty. Comments and blank lines are items without a key.
+        // The file of a namespace without items is empty. Comments and blank lines are items without a key.
         for (JsonElement item : content.isJsonNull() ? List.<JsonElement>of() : JsonServer.list(content, "items")) {
             if (!text(item, "key").isEmpty()) {
                 items.put(text(item, "key"), text(item, "value"));
@@ -74,7 +74,7 @@ final class PortalExport {
                 path[path.length - 2], names[0], names[1], names[2].replaceFirst("\\.properties$", ""), items);
     }
 
-    /// `ZipFile` does not compare checksums.
+    /// Reads an entry as JSON. It verifies the entry's checksum itself, because `ZipFile` does not.
     private static JsonElement json(ZipFile zip, ZipEntry entry) throws IOException {
         byte[] bytes;
         try (InputStream in = zip.getInputStream(entry)) {

@@ -1,4 +1,5 @@
-/// Moves the data of Apollo.
+/// `migrate from apollo`: reads a running Apollo or an export of its portal, and copies the
+/// namespaces and access keys.
 @NullMarked
 package io.althing.cli.migrate.apollo;
 

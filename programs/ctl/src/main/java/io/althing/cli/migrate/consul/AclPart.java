@@ -26,16 +26,17 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Policies, roles or tokens. They keep their IDs, and tokens their secrets.
+/// The ACL policies, roles or tokens to copy. They keep their IDs, and tokens keep their secrets.
 ///
 /// @param noun `policy`, `role` or `token`, as in the paths of the API
-/// @param items in the form of [#essence]
+/// @param items the items, as [#essence] returns them
 record AclPart(String kind, String noun, List<JsonObject> items, ConsulHttp target) implements Part<JsonObject> {
     private static final String ANONYMOUS = new UUID(0, 2).toString();
     private static final String BUILT_IN = "00000000-0000-0000-0000-";
     private static final List<String> LINKS = List.of("Policies", "Roles");
 
-    /// Consul deletes expired tokens late, and one must not expire before the comparison.
+    /// A token is copied only if it is valid for at least this long. Consul still lists expired
+    /// tokens for a while, and a copied token must not expire before the final comparison.
     private static final Duration LIFE_MIN = Duration.ofSeconds(30);
 
     static List<AclPart> of(ConsulData data, ConsulHttp target, Inventory inventory) {
@@ -47,7 +48,7 @@ record AclPart(String kind, String noun, List<JsonObject> items, ConsulHttp targ
                 .collect(Collectors.toSet());
         Function<List<JsonObject>, List<JsonObject>> moved = all -> all.stream()
                 .filter(each -> moves(each, inventory))
-                // A snapshot has links to what was deleted.
+                // Drop links to deleted policies and roles, which a snapshot still contains.
                 .map(each -> essence(each, id -> ids.contains(id) || id.startsWith(BUILT_IN)))
                 .toList();
         return List.of(
@@ -56,7 +57,8 @@ record AclPart(String kind, String noun, List<JsonObject> items, ConsulHttp targ
                 new AclPart("tokens", "token", moved.apply(data.tokens()), target));
     }
 
-    /// Names the tokens that only the cluster has: Consul may have revoked them since an earlier run.
+    /// Reports the tokens that the cluster has and the source lacks. Consul may have revoked them
+    /// since an earlier run.
     static void reportOtherTokens(ConsulData data, ConsulHttp target, Inventory inventory) throws IOException {
         Set<String> inSource = data.tokens().stream().map(AclPart::name).collect(Collectors.toSet());
         for (JsonObject token : target.list("acl/tokens")) {
@@ -102,7 +104,7 @@ record AclPart(String kind, String noun, List<JsonObject> items, ConsulHttp targ
                 .map(time -> OffsetDateTime.parse(time).toInstant().truncatedTo(ChronoUnit.MILLIS));
     }
 
-    /// Returns what must be equal in both clusters.
+    /// Reduces an item to the fields that must be equal in the source and the cluster.
     private static JsonObject essence(JsonObject item, Predicate<String> isLinked) {
         JsonObject essence = pick(item, "ID", "AccessorID", "SecretID", "Name", "Description", "Datacenters", "Local");
         if (item.has("ID")) {
@@ -153,7 +155,7 @@ record AclPart(String kind, String noun, List<JsonObject> items, ConsulHttp targ
             } else if (found.get().equals(item)) {
                 matches.add(Match.EQUAL);
             } else {
-                // Every cluster has the anonymous token.
+                // Every cluster has the anonymous token. Without links, it counts as missing and not as a conflict.
                 boolean isUnused =
                         name(item).equals(ANONYMOUS) && LINKS.stream().noneMatch(found.get()::has);
                 matches.add(isUnused ? Match.MISSING : Match.DIFFERENT);
@@ -162,7 +164,9 @@ record AclPart(String kind, String noun, List<JsonObject> items, ConsulHttp targ
         return matches;
     }
 
-    /// The cluster shows a secret only to its holder. So the comparison proves that the token works.
+    /// Reads an item from the cluster. A token is read by logging in with its secret, because the
+    /// cluster shows a secret only to its holder. The comparison therefore also proves that the
+    /// token works.
     private Optional<JsonObject> find(JsonObject item) throws IOException {
         Optional<JsonElement> found = target.get(path(item));
         if (found.isPresent() && item.has("SecretID") && !name(item).equals(ANONYMOUS)) {

@@ -12,9 +12,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What a source has. Each object is in the form of Consul's HTTP API.
+/// The data that was read from a Consul source. Each object has the format of Consul's HTTP API.
 ///
-/// @param registrations each with `Node` and `Address`, and perhaps a `Service` or a `Check`
+/// @param registrations the catalog entries, each with `Node` and `Address`, and optionally a
+///     `Service` or a `Check`
 record ConsulData(
         List<JsonObject> keys,
         List<JsonObject> sessions,
@@ -34,8 +35,9 @@ record ConsulData(
                 new ArrayList<>());
     }
 
-    /// Returns whether a key stays when the session that holds it ends. A session that is not listed
-    /// has ended since the key was read, and may have deleted it.
+    /// Returns a test for whether a key survives the end of the session that holds it. The test is
+    /// false if the session is unknown: it has ended since the key was read, and may have deleted
+    /// the key.
     Predicate<JsonObject> outlivesItsSession() {
         Set<String> releasing = sessions.stream()
                 .filter(session -> !text(session, "Behavior").equals("delete"))
@@ -44,12 +46,13 @@ record ConsulData(
         return key -> text(key, "Session").isEmpty() || releasing.contains(text(key, "Session"));
     }
 
-    /// Returns a field as text; empty if there is none.
+    /// Returns a field as a string, or an empty string if it is missing.
     static String text(JsonObject object, String name) {
         return object.get(name) instanceof JsonPrimitive value ? value.getAsString() : "";
     }
 
-    /// Returns the objects of a list, or the values of a map; none for anything else.
+    /// Returns the elements of a JSON array or the values of a JSON object. The list is empty for
+    /// any other value.
     static List<JsonObject> objects(@Nullable JsonElement all) {
         Collection<JsonElement> elements = all instanceof JsonArray list
                 ? list.asList()
@@ -57,12 +60,13 @@ record ConsulData(
         return elements.stream().map(JsonElement::getAsJsonObject).toList();
     }
 
-    /// Returns these fields without the empty values, which versions of Consul write in different ways.
+    /// Returns a copy with only the named fields. Fields with empty values are dropped, because
+    /// versions of Consul write those in different ways.
     static JsonObject pick(JsonObject object, String... names) {
         var picked = new JsonObject();
         for (String name : names) {
             JsonElement value = object.get(name);
-            // The empty values in metadata are data.
+            // Keep empty values inside metadata, where they are the user's data.
             if (value instanceof JsonObject inner && !name.endsWith("Meta")) {
                 value = pick(inner, inner.keySet().toArray(String[]::new));
             }

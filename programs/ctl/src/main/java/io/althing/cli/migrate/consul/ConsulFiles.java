@@ -37,8 +37,11 @@ final class ConsulFiles {
 
     private ConsulFiles() {}
 
-    /// @param ifExport is called after an export was read, which does not show sessions
-    /// @throws IOException if the file is damaged or not Consul's
+    /// Reads a snapshot or an export, and detects which of the two the file is.
+    ///
+    /// @param ifExport is called if the file is an export, which does not show the sessions that
+    ///     hold keys
+    /// @throws IOException if the file is damaged or does not come from Consul
     static ConsulData read(Path file, Inventory inventory, Runnable ifExport) throws IOException {
         try (var in = new BufferedInputStream(Files.newInputStream(file))) {
             in.mark(1);
@@ -104,7 +107,7 @@ final class ConsulFiles {
             files.put(text.split("\0", 2)[0], in.readNBytes(size));
             in.skipNBytes(Math.floorMod(-size, BLOCK_BYTES));
         }
-        // The checksum of gzip is at its end.
+        // Read to the end, so that gzip verifies its checksum.
         in.transferTo(OutputStream.nullOutputStream());
         return files;
     }
@@ -118,7 +121,7 @@ final class ConsulFiles {
         var data = new ConsulData();
         ByteBuffer bytes = ByteBuffer.wrap(state);
         var values = new MessagePack(bytes);
-        // The header.
+        // Skip the header.
         values.next();
         while (bytes.hasRemaining()) {
             int type = bytes.get() & 0x7F;
@@ -129,8 +132,11 @@ final class ConsulFiles {
         return data;
     }
 
-    /// @param type the number of the message in Consul's log. The others are indexes, deleted keys,
-    ///     coordinates, settings of the servers, and certificates of the service mesh
+    /// Adds one record of a snapshot to the data.
+    ///
+    /// @param type the number of the record's message type in Consul's log. The types that are
+    ///     ignored include indexes, deleted keys, coordinates, server settings and certificates of
+    ///     the service mesh.
     private static void add(int type, JsonObject record, ConsulData data, Inventory inventory) {
         switch (type) {
             case 0 -> data.registrations().add(record);

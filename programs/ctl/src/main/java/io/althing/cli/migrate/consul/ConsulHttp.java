@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/// Calls the HTTP API of Consul, or of the cluster.
+/// A client for Consul's HTTP API, on either the source or the cluster.
 ///
-/// @param token empty for none
+/// @param token the ACL token; empty for none
 record ConsulHttp(HttpClient client, URI address, String token, Duration timeout) {
-    /// The status of all calls for ACLs while those are off.
+    /// The HTTP status with which all ACL calls fail while ACLs are disabled.
     private static final int DISABLED = 401;
 
     ConsulHttp as(String other) {
@@ -40,7 +40,8 @@ record ConsulHttp(HttpClient client, URI address, String token, Duration timeout
         return await(begin("GET", "acl/policies", JsonNull.INSTANCE)).statusCode() != DISABLED;
     }
 
-    /// Returns false, too, if the token may not read what the server is.
+    /// Returns whether the server identifies itself as something other than Althing. Returns false
+    /// if the token may not read that information.
     boolean isOtherThanAlthing() throws IOException {
         HttpResponse<String> response = await(begin("GET", "agent/self", JsonNull.INSTANCE));
         return response.statusCode() == 200
@@ -49,7 +50,7 @@ record ConsulHttp(HttpClient client, URI address, String token, Duration timeout
                 && !ConsulData.text(config, "Revision").equals("althing");
     }
 
-    /// Returns nothing if there is no such thing.
+    /// Sends a GET request. Returns empty if the resource does not exist.
     Optional<JsonElement> get(String path) throws IOException {
         return getAll(List.of(path)).getFirst();
     }
@@ -58,7 +59,7 @@ record ConsulHttp(HttpClient client, URI address, String token, Duration timeout
         return ConsulData.objects(get(path).orElse(null));
     }
 
-    /// Sends the requests together.
+    /// Sends several GET requests concurrently, and returns their results in the same order.
     List<Optional<JsonElement>> getAll(List<String> paths) throws IOException {
         List<Future<HttpResponse<String>>> pending = paths.stream()
                 .map(path -> begin("GET", path, JsonNull.INSTANCE))
@@ -77,7 +78,7 @@ record ConsulHttp(HttpClient client, URI address, String token, Duration timeout
         body(await(begin(method, path, body)));
     }
 
-    /// Fails unless the address has Consul's API and knows the token.
+    /// Checks that the address serves Consul's API and accepts the token, and throws otherwise.
     void requireAccess() throws IOException {
         body(await(begin("GET", "catalog/nodes", JsonNull.INSTANCE)));
     }
@@ -127,7 +128,8 @@ record ConsulHttp(HttpClient client, URI address, String token, Duration timeout
         }
     }
 
-    /// Returns a node with its services and checks as registrations; none if there is no such node.
+    /// Returns the registrations of a node: one for the node itself, and one for each of its
+    /// services and checks. The list is empty if the node does not exist.
     List<JsonObject> registrationsOf(String node) throws IOException {
         List<JsonObject> all = new ArrayList<>();
         if (get("catalog/node/" + encoded(node)).orElse(null) instanceof JsonObject found) {

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// `migrate from consul`.
+/// The command `migrate from consul`. It copies keys, prepared queries, external services and ACLs.
 public final class ConsulMigration extends MigrateCommand {
     private final TargetPort targetPort = new TargetPort(commonOptions, "consul", "http", 8500);
     private final PermanenceOption permanence = new PermanenceOption();
@@ -105,7 +105,8 @@ public final class ConsulMigration extends MigrateCommand {
         add(data, inventory);
     }
 
-    /// Also with `--without-acls` this fails for a weak token, from which Consul would hide keys.
+    /// Reads the policies, roles and tokens. It runs even with `--without-acls`, in order to fail
+    /// for a token with too few permissions, from which Consul would silently hide keys.
     private static void readAcls(ConsulHttp source, ConsulData data, Inventory inventory) throws IOException {
         for (JsonObject policy : source.list("acl/policies")) {
             source.get("acl/policy/" + text(policy, "ID"))
@@ -194,7 +195,8 @@ public final class ConsulMigration extends MigrateCommand {
         return moved;
     }
 
-    /// What agents have registered would stay here without the agent that checks and removes it.
+    /// Returns the registrations of external nodes, which have no agent. Agents' registrations are
+    /// not copied, because no agent would check or remove them in the cluster.
     private static List<JsonObject> external(ConsulData data, Inventory inventory) {
         Set<String> ofAgents = data.registrations().stream()
                 .filter(each -> each.get("Check") instanceof JsonObject check

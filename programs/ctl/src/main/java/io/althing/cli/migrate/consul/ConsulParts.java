@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/// Keys, prepared queries and the catalog. Each `essence` returns what must be equal in both clusters.
+/// The parts of a Consul migration for keys, prepared queries and the catalog. In each part,
+/// `essence` reduces an item to the fields that must be equal in the source and the cluster.
 final class ConsulParts {
     private ConsulParts() {}
 
@@ -43,7 +44,8 @@ final class ConsulParts {
             List<Optional<JsonElement>> found = target.getAll(batch.stream()
                     .map(key -> "kv/" + ConsulHttp.encoded(nameOf(key)))
                     .toList());
-            // As texts, because flags have more digits than a double.
+            // Compare as strings, because Gson may compare numbers as doubles, which cannot hold all digits of the
+            // flags.
             return IntStream.range(0, batch.size())
                     .mapToObj(i -> found.get(i)
                             .map(list ->
@@ -82,7 +84,8 @@ final class ConsulParts {
             return text(query, "Name");
         }
 
-        /// One template may have no name.
+        /// Returns whether a query can be identified by its name. A template counts even with an
+        /// empty name, which Consul allows for one template.
         static boolean isNamed(JsonObject query) {
             return essence(query).has("Name") || essence(query).has("Template");
         }
@@ -114,9 +117,10 @@ final class ConsulParts {
         }
     }
 
-    /// Nodes without an agent, with their services and checks.
+    /// The external nodes, which have no agent, with their services and checks.
     ///
-    /// @param items each with a node, and at most one service or check. Services come before checks
+    /// @param items the registrations, each with a node and at most one service or check. Services
+    ///     come before checks.
     record Registrations(List<JsonObject> items, ConsulHttp target) implements Part<JsonObject> {
         static JsonObject essence(JsonObject registration) {
             JsonObject essence = pick(registration, "Node", "Address", "TaggedAddresses", "NodeMeta");

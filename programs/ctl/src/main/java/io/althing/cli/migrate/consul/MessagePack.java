@@ -12,16 +12,18 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 
-/// Reads the values in the state of a snapshot as JSON.
+/// Decodes the MessagePack values in a Consul snapshot into JSON.
 final class MessagePack {
     private static final int DEPTH_MAX = 64;
 
-    /// Go counts the seconds of a time from the year 1.
+    /// The offset between Go's binary time format, which counts seconds from the year 1, and Unix
+    /// time.
     private static final long SECONDS_BEFORE_1970 = 62_135_596_800L;
 
     private final ByteBuffer in;
 
-    /// Damaged input fails with a [java.nio.BufferUnderflowException] or an [IllegalArgumentException].
+    /// Creates a decoder. On damaged input, its methods throw a [java.nio.BufferUnderflowException]
+    /// or an [IllegalArgumentException].
     MessagePack(ByteBuffer in) {
         this.in = in;
     }
@@ -30,7 +32,10 @@ final class MessagePack {
         return value("", 0);
     }
 
-    /// @param field Consul writes bytes, times and texts alike, so only the name of the field tells them apart
+    /// Decodes the next value.
+    ///
+    /// @param field the name of the value's field. Consul encodes bytes, times and strings in the
+    ///     same way, so only the name tells them apart.
     private JsonElement value(String field, int depth) {
         int first = Byte.toUnsignedInt(in.get());
         if (depth > DEPTH_MAX) {
@@ -78,7 +83,7 @@ final class MessagePack {
                 switch (field) {
                     case "Value" -> Base64.getEncoder().encodeToString(bytes);
                     case "ExpirationTime" -> {
-                        // A version comes first.
+                        // Skip the version byte of Go's binary time format.
                         ByteBuffer time = ByteBuffer.wrap(bytes).position(1);
                         yield Instant.ofEpochSecond(time.getLong() - SECONDS_BEFORE_1970, time.getInt())
                                 .toString();

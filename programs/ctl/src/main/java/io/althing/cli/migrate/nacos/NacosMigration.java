@@ -21,7 +21,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// `migrate from nacos`. It writes through the cluster's port for Nacos, which translates the names.
+/// The command `migrate from nacos`. It writes through the cluster's Nacos port, which translates
+/// Nacos' names into the cluster's.
 public final class NacosMigration extends MigrateCommand {
     private static final int ARCHIVE_BYTES_MAX = 256 << 20;
     private static final int CONTENT_LENGTH_MAX = 1 << 20;
@@ -113,7 +114,8 @@ public final class NacosMigration extends MigrateCommand {
             ids.addAll(source.namespacesOfFiles());
             unseen += " and that have no file";
         } catch (JsonServer.Refused _) {
-            // The user may not search all namespaces, or this version takes no pattern for them.
+            // Either the user may not search all namespaces, or this version of Nacos does not accept a namespace
+            // pattern.
         }
         inventory.mention(unseen, "if clients use one, name it with --namespace");
         return ids;
@@ -131,7 +133,8 @@ public final class NacosMigration extends MigrateCommand {
         return target;
     }
 
-    /// One that the cluster has only because of its files has no name yet.
+    /// Adds the part for namespaces. A namespace that exists in the cluster only because it
+    /// contains files has no display name yet, and counts as missing.
     private void addNamespaces(List<NacosServer.Namespace> namespaces, Inventory inventory) {
         inventory.add(new SingleItems<>(
                 "namespaces",
@@ -182,7 +185,8 @@ public final class NacosMigration extends MigrateCommand {
                 .orElse(Match.MISSING);
     }
 
-    /// The health is copied but not compared, as Nacos goes on checking it.
+    /// Adds the part for persistent instances. Their health is copied but not compared, because
+    /// Nacos keeps checking it and it can change.
     private void addInstances(List<NacosServer.Instance> instances, Inventory inventory) {
         inventory.add(new SingleItems<>(
                 "persistent instances",

@@ -19,12 +19,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Nacos' HTTP API, of the source or of the cluster. Nacos 3 has turned version 1 off, and older servers
-/// have no version 3.
+/// A client for Nacos' HTTP API, on either the source or the cluster. It supports API versions 1
+/// and 3, because Nacos 3 has disabled version 1, and older servers lack version 3.
 final class NacosServer implements AutoCloseable {
     private static final int PAGE_SIZE = 100;
 
-    /// @param id empty for the public one
+    /// A Nacos namespace.
+    ///
+    /// @param id the id of the namespace; empty for the public namespace
     record Namespace(String id, String name, String description) {}
 
     record File(String namespace, NacosArchive.Entry entry) {}
@@ -42,9 +44,9 @@ final class NacosServer implements AutoCloseable {
         this.server = server;
     }
 
-    /// Logs in, and finds the version of the API.
+    /// Logs in, and detects which version of the API the server has.
     ///
-    /// @param password empty for no login
+    /// @param password the user's password; empty to skip the login
     void connect(String user, String password) throws IOException {
         if (!password.isEmpty()) {
             var form = Map.of("username", user, "password", password);
@@ -71,7 +73,11 @@ final class NacosServer implements AutoCloseable {
         }
     }
 
-    /// @param namespace is added by the name that this version has for it
+    /// Sends a GET request to the path `first` in API version 1, or to the path `third` in version
+    /// 3.
+    ///
+    /// @param namespace the namespace, which is sent under the parameter name that the API version
+    ///     uses
     private JsonElement get(String first, String third, String namespace, Map<String, String> parameters)
             throws IOException {
         Map<String, String> all = new TreeMap<>(parameters);
@@ -85,7 +91,7 @@ final class NacosServer implements AutoCloseable {
         List<Namespace> namespaces = new ArrayList<>();
         for (JsonElement each : list(field(response, "data"), "namespaces")) {
             String id = id(text(each, "namespace"));
-            // The list of Nacos up to 2.1.0 has no descriptions.
+            // Up to Nacos 2.1.0, the list lacks the descriptions, so they are requested separately.
             boolean isComplete =
                     !isFirstVersion || id.isEmpty() || each.getAsJsonObject().has("namespaceDesc");
             var details = isComplete ? each : get("/console/namespaces", "", id, Map.of("show", "all"));
@@ -94,8 +100,9 @@ final class NacosServer implements AutoCloseable {
         return namespaces;
     }
 
-    /// Returns the ids of the namespaces that have files. Clients can publish in one that
-    /// no operator has created, which [#namespaces] lacks. Only a search with a pattern finds those.
+    /// Returns the ids of the namespaces that contain files. Clients can publish into a namespace
+    /// that no operator has created, and [#namespaces] does not list those. Only a search with a
+    /// pattern finds them.
     Set<String> namespacesOfFiles() throws IOException {
         var query = Map.of("search", "blur", "dataId", "", isFirstVersion ? "group" : "groupName", "");
         Set<String> ids = new TreeSet<>();
@@ -105,7 +112,7 @@ final class NacosServer implements AutoCloseable {
         return ids;
     }
 
-    /// Returns an empty text for the public namespace.
+    /// Normalises a namespace id: `public` becomes the empty string.
     static String id(String namespace) {
         return namespace.equals("public") ? "" : namespace;
     }
@@ -114,7 +121,9 @@ final class NacosServer implements AutoCloseable {
         JsonElement read(Map<String, String> parameters) throws IOException;
     }
 
-    /// @param firstName of the list in a page of version 1
+    /// Reads all pages of a list and returns their items.
+    ///
+    /// @param firstName the name of the field that holds a page's items in API version 1
     private List<JsonElement> all(String firstName, Map<String, String> parameters, Pages pages) throws IOException {
         List<JsonElement> all = new ArrayList<>();
         for (int number = 1; ; number++) {
@@ -123,7 +132,8 @@ final class NacosServer implements AutoCloseable {
             JsonElement page = pages.read(query);
             var items = list(field(page, isFirstVersion ? firstName : "pageItems"), firstName);
             all.addAll(items);
-            // Behind the last page, some servers send the first or the last one again.
+            // Stop at the total count, because some servers answer a request beyond the last page with the first or
+            // last page again.
             String total = text(page, "totalCount") + text(page, "count");
             if (items.size() < PAGE_SIZE || !total.matches("[0-9]{1,9}") || all.size() >= Integer.parseInt(total)) {
                 return all;
@@ -172,7 +182,8 @@ final class NacosServer implements AutoCloseable {
         }
     }
 
-    /// Returns the persistent instances, and notes what of the registry does not carry over.
+    /// Returns the persistent instances of a namespace, and records in the inventory which registry
+    /// data cannot be copied.
     List<Instance> instances(String namespace, Inventory inventory) throws IOException {
         List<Instance> instances = new ArrayList<>();
         for (JsonElement listed : all(
@@ -181,7 +192,7 @@ final class NacosServer implements AutoCloseable {
                 query -> get("/ns/catalog/services", "/ns/service/list", namespace, query))) {
             String group = text(listed, "groupName");
             String name = text(listed, "name");
-            // Version 1 has the group in front of the name.
+            // API version 1 expects the group as a prefix of the service name.
             var service = Map.of("groupName", group, "serviceName", isFirstVersion ? group + "@@" + name : name);
             JsonElement details = get("/ns/service", "/ns/service", namespace, service);
             if (!text(details, "protectThreshold").matches("[0.]*")
@@ -243,7 +254,7 @@ final class NacosServer implements AutoCloseable {
         return new Instance(address, fields, text(instance, "healthy").equals("true"));
     }
 
-    // The other calls are for the cluster, which has version 1.
+    // The methods below are called only on the cluster, which serves API version 1.
 
     Optional<Instance> instance(Map<String, String> address) throws IOException {
         return found(() -> server.get("/v1/ns/instance", address)).map(each -> instance(address, each));

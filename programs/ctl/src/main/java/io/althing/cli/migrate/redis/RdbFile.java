@@ -16,7 +16,7 @@ import java.util.List;
 final class RdbFile {
     private static final int MAGIC_BYTES = 9;
 
-    /// The reflected polynomial of the checksum, CRC-64 with the coefficients of Jones.
+    /// The polynomial of the file's checksum, which is CRC-64/Jones, in reflected bit order.
     private static final long POLYNOMIAL = 0x95AC9329AC4BC9B5L;
 
     private static final int SLOT_INFO = 0xF4;
@@ -45,7 +45,10 @@ final class RdbFile {
         this.in = new RdbInput(bytes);
     }
 
-    /// @throws IOException if the file is damaged, of another program, or has what is not understood
+    /// Returns the keys in an RDB file that have not expired.
+    ///
+    /// @throws IOException if the file is damaged, is not an RDB file, or contains an unsupported
+    ///     type
     static List<RedisEntry> read(Path path) throws IOException {
         if (!Files.isRegularFile(path) || Files.size(path) > Integer.MAX_VALUE) {
             throw new IOException(path + " is no file of at most 2 GiB: use --from with --prefix");
@@ -113,7 +116,9 @@ final class RdbFile {
         return entries;
     }
 
-    /// @param code one of the encodings that Redis' `rdb.h` lists
+    /// Reads the value of a key.
+    ///
+    /// @param code the type and encoding of the value, as listed in Redis' `rdb.h`
     private Value value(int code) throws IOException {
         return switch (code) {
             case 0 -> new Value("string", in.strings(1));
@@ -157,7 +162,8 @@ final class RdbFile {
         return content;
     }
 
-    /// A value has no length, so the next key is found only by reading all of it.
+    /// Skips a stream. It must be parsed completely, because the file does not store the length of
+    /// a value.
     private Value skipStream(int code) {
         in.strings(2 * in.length());
         in.skipLengths(code == STREAM ? 3 : 8);

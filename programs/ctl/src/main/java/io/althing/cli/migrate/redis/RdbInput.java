@@ -6,12 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// The encodings of numbers, strings and packed lists in an RDB file. Damaged input fails with a
-/// [java.nio.BufferUnderflowException], an [IndexOutOfBoundsException] or an [IllegalArgumentException].
+/// Decodes the numbers, strings and packed lists of an RDB file. On damaged input, the methods
+/// throw a [java.nio.BufferUnderflowException], an [IndexOutOfBoundsException] or an
+/// [IllegalArgumentException].
 final class RdbInput {
     private static final int END = 0xFF;
 
-    /// Three bytes of LZF stand for at most 264.
+    /// The maximum compression ratio of LZF: three compressed bytes expand to at most 264 bytes.
     private static final int EXPANSION_MAX = 88;
 
     private final ByteBuffer bytes;
@@ -24,7 +25,7 @@ final class RdbInput {
         return Byte.toUnsignedInt(bytes.get());
     }
 
-    /// Reads a number whose lowest byte comes first.
+    /// Reads a signed little-endian number of `count` bytes.
     long signed(int count) {
         return Long.reverseBytes(bigEndian(count)) >> (Long.BYTES - count) * Byte.SIZE;
     }
@@ -91,7 +92,7 @@ final class RdbInput {
         return strings;
     }
 
-    /// Reads a string that has a packed list.
+    /// Reads a string that contains a packed list, and returns a decoder for its content.
     RdbInput nested() {
         return new RdbInput(ByteBuffer.wrap(string().toArray()));
     }
@@ -117,7 +118,7 @@ final class RdbInput {
         return Bytes.of(out);
     }
 
-    /// The packed list of Redis before 7.
+    /// Decodes a ziplist, the packed list format of Redis before version 7.
     List<Bytes> ziplist() {
         skip(10);
         List<Bytes> elements = new ArrayList<>();
@@ -143,7 +144,7 @@ final class RdbInput {
         for (int first = unsigned(); first != END; first = unsigned()) {
             int start = bytes.position() - 1;
             elements.add(packed(first));
-            // Each element ends with its own size, for reading backwards.
+            // Skip the element's trailing size, which exists for reading the list backwards.
             int size = bytes.position() - start;
             skip(size <= 127 ? 1 : size < 16_383 ? 2 : size < 2_097_151 ? 3 : size < 268_435_455 ? 4 : 5);
         }

@@ -5,15 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// A key of Redis with its value.
+/// A Redis key with its value.
 ///
-/// @param type as `TYPE` names it
-/// @param content the string, the elements of a list, or names and values in turn, ordered by name
-/// @param expiresMillis since 1970, by the clock of this machine; 0 for never
+/// @param type the type of the value, as the command `TYPE` names it
+/// @param content the string itself, or the elements of a list. For a hash or a sorted set, it has
+///     alternating names and values, ordered by name.
+/// @param expiresMillis the expiry time in milliseconds since 1970, by this machine's clock; 0 if
+///     the key never expires
 record RedisEntry(int database, Bytes key, String type, List<Bytes> content, long expiresMillis) {
-    /// Returns an entry whose content is equal for equal values.
+    /// Creates an entry with normalised content, so that equal values have equal entries.
     ///
-    /// @param content in any order, with scores in any notation
+    /// @param content the value; the pairs of a hash or sorted set may be in any order, and scores
+    ///     in any notation
     static RedisEntry of(int database, Bytes key, String type, List<Bytes> content, long expiresMillis) {
         if (!type.equals("hash") && !type.equals("zset")) {
             return new RedisEntry(database, key, type, content, expiresMillis);

@@ -24,21 +24,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// `migrate from redis`.
+/// The command `migrate from redis`. It copies strings, hashes, lists and sorted sets, with their
+/// times to live.
 public final class RedisMigration extends MigrateCommand {
     private static final Set<String> TYPES = Set.of("string", "list", "hash", "zset");
     private static final Pattern DATABASE = Pattern.compile("^db(\\d+):.*", Pattern.MULTILINE);
 
-    /// How Redis and Valkey count the hashes of a database that have fields with a time to live.
+    /// Matches the counter in `INFO` with which Redis or Valkey reports that a database has hashes
+    /// with expiring fields.
     private static final Pattern EXPIRING_FIELDS = Pattern.compile("(subexpiry|keys_with_volatile_items)=[1-9]");
 
-    /// A key is written in one transaction, so that it is never there in part.
+    /// The size of the largest key that is copied, including its value. Each key must fit into one
+    /// transaction, so that it is never visible in part.
     private static final int KEY_BYTES_MAX = 1 << 20;
 
     private static final int ELEMENTS_MAX = 20_000;
     private static final int DATABASES = 16;
 
-    /// Two reads of one time to live differ by the time that the requests take.
+    /// Expiry times that differ by at most this much count as equal. Two reads of the same time to
+    /// live differ by the duration of the requests.
     private static final long EXPIRY_TOLERANCE_MILLIS = 10_000;
 
     private final TargetPort targetPort = new TargetPort(commonOptions, "redis", "redis", 6379);
@@ -102,7 +106,8 @@ public final class RedisMigration extends MigrateCommand {
         add(entries, inventory);
     }
 
-    /// Returns a hash without the fields that expire, which would stay for ever in the cluster.
+    /// Returns a hash without its expiring fields, which would never expire in the cluster. Returns
+    /// empty if no field is left.
     private static Optional<RedisEntry> lastingPartOf(RedisEntry hash, RespConnection source, Inventory inventory)
             throws IOException {
         int fields = hash.content().size() / 2;
@@ -219,7 +224,7 @@ public final class RedisMigration extends MigrateCommand {
 
         private static Match compare(RedisEntry entry, @Nullable RedisEntry found) {
             if (entry.expiresMillis() != 0 && entry.expiresMillis() <= System.currentTimeMillis()) {
-                // The source does not have it any more.
+                // The key has expired in the source, so there is nothing to copy.
                 return Match.EQUAL;
             }
             return found == null
@@ -255,7 +260,7 @@ public final class RedisMigration extends MigrateCommand {
                 default -> "ZADD";
             };
             List<Bytes> words = new ArrayList<>(command(name, entry.key()));
-            // Reversed, each score comes before its member.
+            // ZADD expects each score before its member, which reversing the list achieves.
             words.addAll(name.equals("ZADD") ? entry.content().reversed() : entry.content());
             return words;
         }

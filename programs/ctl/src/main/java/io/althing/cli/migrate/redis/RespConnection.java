@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/// A connection that sends commands together and then reads their replies, in RESP2.
+/// A Redis connection in the protocol RESP2. It pipelines commands: it sends several, and then
+/// reads their replies.
 final class RespConnection implements AutoCloseable {
     private static final int LINE_BYTES_MAX = 64 << 10;
 
@@ -29,8 +30,10 @@ final class RespConnection implements AutoCloseable {
     private final InputStream in;
     private final OutputStream out;
 
-    /// @param user empty for the default user
-    /// @param password empty for no login
+    /// Connects and logs in.
+    ///
+    /// @param user the user's name; empty for the default user
+    /// @param password the user's password; empty to skip the login
     RespConnection(URI address, SSLContext tls, String user, String password, Duration timeout) throws IOException {
         this.address = address;
         this.socket = address.getScheme().equals("rediss") ? secure(tls) : new Socket();
@@ -56,7 +59,10 @@ final class RespConnection implements AutoCloseable {
         return socket;
     }
 
-    /// @param words bytes, or anything else as its text
+    /// Builds a command from its words.
+    ///
+    /// @param words the words; a [Bytes] value is used as it is, and any other value is converted
+    ///     to a string
     static List<Bytes> command(Object... words) {
         return Stream.of(words)
                 .map(word -> word instanceof Bytes bytes ? bytes : Bytes.of(word.toString()))
@@ -67,9 +73,10 @@ final class RespConnection implements AutoCloseable {
         return askAll(List.of(command)).getFirst();
     }
 
-    /// Returns each reply as the list of its strings and numbers, also of nested ones.
+    /// Sends the commands and returns their replies. Each reply is flattened into a list of its
+    /// strings and numbers.
     ///
-    /// @throws IOException also if a reply is an error
+    /// @throws IOException if the connection fails or a reply is an error
     List<List<Bytes>> askAll(List<List<Bytes>> commands) throws IOException {
         for (List<Bytes> command : commands) {
             out.write(("*" + command.size() + "\r\n").getBytes(StandardCharsets.UTF_8));
@@ -122,7 +129,8 @@ final class RespConnection implements AutoCloseable {
         return line.toString(StandardCharsets.UTF_8).stripTrailing();
     }
 
-    /// Returns the entries of those keys that exist. Types that do not move have no content.
+    /// Reads the given keys with their values, and omits keys that do not exist. The value of an
+    /// unsupported type is not read.
     Map<Bytes, RedisEntry> entries(int database, List<Bytes> keys) throws IOException {
         ask(command("SELECT", database));
         List<String> types = askAll(

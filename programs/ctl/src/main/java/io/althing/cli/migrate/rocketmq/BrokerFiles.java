@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The folder `store` of a broker. The commit log has all messages, so the files of the queues are not read.
+/// Reads the `store` folder of a stopped RocketMQ broker. It indexes the commit log, which contains
+/// all messages, and does not use the broker's own queue index files.
 final class BrokerFiles implements SourceBroker {
     private static final int END_OF_FILE = 0xCBD43194;
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
@@ -42,7 +43,7 @@ final class BrokerFiles implements SourceBroker {
 
     private final Path store;
 
-    /// By the position at which they begin.
+    /// The files of the commit log, by the position at which each begins.
     private final TreeMap<Long, FileChannel> files = new TreeMap<>();
 
     private final Map<QueueName, QueueIndex> queues = new HashMap<>();
@@ -51,7 +52,8 @@ final class BrokerFiles implements SourceBroker {
         this.store = store;
     }
 
-    /// Checks and passes on the store in a folder, or each store in its folders.
+    /// Opens and validates the store in a folder, or the stores in its direct subfolders, and
+    /// passes each to the consumer.
     static void openAll(Path folder, Consumer<SourceBroker> each) throws IOException {
         List<Path> stores = List.of();
         if (Files.isDirectory(folder)) {
@@ -84,7 +86,7 @@ final class BrokerFiles implements SourceBroker {
         long position = files.isEmpty() ? 0 : files.firstKey();
         for (var file : files.entrySet()) {
             try {
-                // The broker creates the next file before it needs it.
+                // A file that is still empty is not a gap, because the broker creates the next file in advance.
                 if (position != file.getKey() && read(file.getKey(), HEAD_BYTES).getLong() != 0) {
                     throw new IOException("the messages before this file are missing");
                 }
@@ -98,7 +100,8 @@ final class BrokerFiles implements SourceBroker {
         }
     }
 
-    /// Returns where the next message would be.
+    /// Indexes the messages of one file, and returns the position at which the next message is
+    /// expected.
     private long index(long start, long end) throws IOException {
         long position = start;
         while (true) {
@@ -109,7 +112,7 @@ final class BrokerFiles implements SourceBroker {
             BrokerMessage message = BrokerMessage.read(read(position, head.getInt(0)));
             var name = new QueueName(message.topic(), message.queue());
             QueueIndex queue = queues.get(name);
-            // A topic that was deleted and created again begins anew.
+            // The offsets start at 0 again if a topic was deleted and created again.
             if (queue == null || message.offset() == 0) {
                 queue = new QueueIndex(message.offset());
                 queues.put(name, queue);
@@ -141,7 +144,8 @@ final class BrokerFiles implements SourceBroker {
         return String.valueOf(store.toAbsolutePath().normalize().getFileName());
     }
 
-    /// A broker writes a file when it first has something for it.
+    /// Reads a table of settings from its file. A missing file counts as an empty table, except for
+    /// topics, because a broker creates a file only when it has something to write.
     @Override
     public JsonObject settings(Settings kind) throws IOException {
         Path file = store.resolve("config").resolve(kind.file);

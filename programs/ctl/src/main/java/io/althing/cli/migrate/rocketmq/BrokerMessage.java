@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.InflaterInputStream;
 
-/// A message as a broker stores it and sends it to consumers.
+/// A message in the format in which a RocketMQ broker stores it and sends it to consumers.
 ///
-/// @param body as it is stored, possibly compressed
+/// @param body the body as it is stored, which may be compressed
 record BrokerMessage(
         String topic,
         int queue,
@@ -39,7 +39,8 @@ record BrokerMessage(
     private static final int INNER_BATCH = 128;
     private static final int ZLIB = 3;
 
-    /// What a [NewMessage] has fields for, and what only the broker needs.
+    /// Matches the properties that are not copied as properties: those for which [NewMessage] has
+    /// fields, and those that only the broker needs.
     private static final Pattern NOT_COPIED = Pattern.compile("UNIQ_KEY|TAGS|KEYS|__SHARDINGKEY|RETRY_TOPIC|WAIT|DELAY"
             + "|TIMER_\\w+|REAL_TOPIC|REAL_QID|TRAN_MSG|PGROUP|CLUSTER|MSG_REGION|TRACE_ON|ORIGIN_MESSAGE_ID"
             + "|(MAX_)?RECONSUME_TIMES?|(MIN|MAX)_OFFSET|CONSUME_START_TIME|__CRC32#");
@@ -100,14 +101,15 @@ record BrokerMessage(
         return properties;
     }
 
-    /// Returns an empty text if it is missing.
+    /// Returns the value of a property, or an empty string if it is missing.
     String property(String name) {
         return properties.getOrDefault(name, "");
     }
 
-    /// Returns the message as the cluster stores it when a classic client sends it.
+    /// Converts the message to the form that the cluster would store if a classic RocketMQ client
+    /// sent it.
     ///
-    /// @throws IOException if the cluster would refuse it
+    /// @throws IOException if the cluster would reject the message
     NewMessage convert() throws IOException {
         var copied = new TreeMap<>(properties);
         copied.keySet().removeIf(NOT_COPIED.asMatchPredicate());
@@ -127,7 +129,7 @@ record BrokerMessage(
                         .mapToInt(
                                 each -> each.getKey().length() + each.getValue().length())
                         .sum();
-        // One property is added later.
+        // The limits leave space for the source offset, which is added as a property later.
         if (texts.stream().anyMatch(text -> text.length() > 128) || copied.size() > 127 || length > 16_300) {
             throw refusal("has a tag or key of more than 128 characters, or more than 16 KiB or 127 properties");
         }

@@ -13,25 +13,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Messages and retries that wait for their time. The cluster does not list such messages, so each is written
-/// together with a key, by which a second run recognises it.
+/// The part of the migration for delayed messages and retries that are not due yet. The cluster
+/// cannot list such messages, so each one is written together with a marker key, by which a second
+/// run recognises it.
 final class DelayedMessages implements Part<DelayedMessages.Delayed> {
     private static final String KEYS = "rocketmq-migration/";
     private static final String BY_LEVEL = "SCHEDULE_TOPIC_XXXX";
     private static final int BODY_BYTES_MAX = 1_000_000;
 
-    /// RocketMQ's default of `messageDelayLevel`.
+    /// The delay of each level in seconds, according to RocketMQ's default `messageDelayLevel`.
     private static final List<Integer> LEVEL_SECONDS =
             List.of(1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200);
 
-    /// Does not keep the message, as there can be millions.
+    /// A reference to one delayed message. It does not hold the message itself, because there can
+    /// be millions.
     ///
-    /// @param targetQueue the queue of the topic in the cluster
+    /// @param targetQueue the number of the topic's queue in the cluster
     record Delayed(String key, String topic, int targetQueue, Instant due, SourceQueue queue, long offset) {}
 
-    /// What a broker has delivered to its topics.
+    /// How far a broker has got in delivering its delayed messages to their topics.
     ///
-    /// @param offsets by level
+    /// @param offsets the offset of the next message to deliver, by delay level
     record Delivered(SourceBroker broker, JsonObject offsets, long timersDoneMillis) {
         static Delivered of(SourceBroker broker) throws IOException {
             return new Delivered(
@@ -44,7 +46,10 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
     private final Inventory inventory;
     private final Map<String, Delayed> all = new LinkedHashMap<>();
 
-    /// @param topics the topics that move, with their queues in the order that they get in the cluster
+    /// Creates an empty part.
+    ///
+    /// @param topics the topics to copy, each with its queues in the order that they get in the
+    ///     cluster
     DelayedMessages(Althing althing, Map<String, List<ReadQueue>> topics, Inventory inventory) {
         this.althing = althing;
         this.topics = topics;
@@ -73,7 +78,8 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
         }
     }
 
-    /// A broker stores a message with a distant time several times, and these have one key.
+    /// Adds one delayed message. A broker stores a message with a distant due time several times;
+    /// these copies get the same key and are added only once.
     private void add(SourceQueue queue, BrokerMessage message, long dueMillis) throws IOException {
         String topic = message.property("REAL_TOPIC");
         List<ReadQueue> targets = topics.get(topic);
@@ -87,7 +93,7 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
         }
         String id = copy.id().isEmpty() ? queue.number() + "-" + message.offset() : copy.id();
         String key = KEYS + topic + "/" + id + "/" + dueMillis;
-        // An application can send one message twice within a millisecond.
+        // Keep both messages if an application has sent the same message twice within a millisecond.
         boolean isSecond = queue.topic().equals(BY_LEVEL) && all.containsKey(key);
         String unique = isSecond ? key + "/" + message.offset() : key;
         int target = targetQueue(targets, queue.broker(), message.property("REAL_QID"));
@@ -95,8 +101,8 @@ final class DelayedMessages implements Part<DelayedMessages.Delayed> {
                 unique, new Delayed(unique, topic, target, Instant.ofEpochMilli(dueMillis), queue, message.offset()));
     }
 
-    /// Returns the queue that receives the copies from a queue of a broker. If the broker no longer has that
-    /// queue, the message goes to the first one.
+    /// Returns the number of the cluster's queue that corresponds to a broker's queue. Returns 0 if
+    /// the broker no longer has that queue.
     private static int targetQueue(List<ReadQueue> targets, SourceBroker broker, String number) {
         return IntStream.range(0, targets.size())
                 .filter(i -> targets.get(i).queue().broker().equals(broker)

@@ -20,9 +20,12 @@ import java.util.NoSuchElementException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The messages that a group has not consumed, and all those of topics without a group.
+/// The part of the migration for ordinary messages. It has the messages that some group has not
+/// consumed yet, and all messages of topics that have no group.
 record QueuedMessages(Althing althing, List<TopicCopy> topics) implements Part<QueuedMessages.Queued> {
-    /// @param offset in the cluster
+    /// One message to copy.
+    ///
+    /// @param offset the offset that the message gets in the cluster
     record Queued(QueueCopy queue, long offset, NewMessage message) {}
 
     @Override
@@ -33,7 +36,7 @@ record QueuedMessages(Althing althing, List<TopicCopy> topics) implements Part<Q
     @Override
     public Iterable<Queued> items() {
         var queues = topics.stream().flatMap(topic -> topic.queues().stream()).toList();
-        // The iterator of a flattened stream would read a whole queue at once.
+        // Iterate by hand, because the iterator of a flatMap stream would read a whole queue into memory.
         return () -> new Iterator<>() {
             private int index = -1;
             private Iterator<BrokerMessage> messages = Collections.emptyIterator();

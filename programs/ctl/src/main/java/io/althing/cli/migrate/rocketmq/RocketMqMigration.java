@@ -23,11 +23,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `migrate from rocketmq`.
+/// The command `migrate from rocketmq`. It copies topics, groups, their offsets and the messages
+/// that are not consumed yet.
 public final class RocketMqMigration extends MigrateCommand {
-    /// Where a group continues in a topic.
+    /// The position at which a consumer group continues in a topic.
     ///
-    /// @param offsets in the cluster, by queue
+    /// @param offsets the offset in each queue of the cluster's topic
     private record Progress(String topic, String group, List<Long> offsets) {}
 
     private final List<SourceBroker> brokers = new ArrayList<>();
@@ -63,7 +64,7 @@ public final class RocketMqMigration extends MigrateCommand {
     @Override
     protected void readRunning(String address, Althing althing, Inventory inventory) throws IOException {
         close();
-        // Each name server knows all brokers.
+        // The first name server is enough, because each one knows all brokers.
         RunningBroker.connectAll(
                 address.split(";", 2)[0], new RunningBroker.Login(accessKey, sourcePassword()), brokers::add);
         read(althing, inventory);
@@ -71,8 +72,8 @@ public final class RocketMqMigration extends MigrateCommand {
 
     private void read(Althing althing, Inventory inventory) throws IOException {
         MessagingAdmin admin = althing.messagingAdmin();
-        // This is read before the ends of the queues: a message that becomes due in between is then copied
-        // twice. In the other order it would be lost.
+        // Read the delivery progress before the ends of the queues. A message that becomes due in between is then
+        // copied twice; in the opposite order, it would be lost.
         var delivered = new ArrayList<DelayedMessages.Delivered>();
         for (SourceBroker broker : brokers) {
             delivered.add(DelayedMessages.Delivered.of(broker));
@@ -118,7 +119,7 @@ public final class RocketMqMigration extends MigrateCommand {
         inventory.mention("access keys", "create users with ctl user add");
     }
 
-    /// Returns null if there is no such topic or group.
+    /// Waits for the answer and returns its value, or null if the topic or group does not exist.
     static <T> @Nullable T find(Answer<T> answer) {
         try {
             return answer.await();
@@ -152,7 +153,9 @@ public final class RocketMqMigration extends MigrateCommand {
         return Math.max(0, queue.source().offsets().getOrDefault(group, queue.start()) - queue.shift());
     }
 
-    /// A group that is behind in the cluster has gone on in RocketMQ. One that is ahead would get messages again.
+    /// Compares a group's offsets. If the group is behind in the cluster, it has only consumed more
+    /// in RocketMQ since, and counts as missing. If it is ahead, that is a conflict, because moving
+    /// it back would deliver messages again.
     private static Match compare(Progress progress, @Nullable GroupState group) {
         if (group == null) {
             return Match.MISSING;

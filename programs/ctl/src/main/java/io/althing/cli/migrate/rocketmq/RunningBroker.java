@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// A connection to a broker or a name server. It only reads.
+/// A read-only connection to a RocketMQ broker or name server.
 final class RunningBroker implements SourceBroker {
     private static final int TIMEOUT_MILLIS = 30_000;
     private static final int FRAME_BYTES_MAX = 64 << 20;
@@ -30,10 +30,13 @@ final class RunningBroker implements SourceBroker {
     private static final int TIMER_CHECKPOINT = 60;
     private static final int CLUSTERS = 106;
 
-    /// RocketMQ 4.9.4: a broker sends strict JSON from that version on.
+    /// The client version that requests claim, which stands for RocketMQ 4.9.4. Brokers send
+    /// strictly valid JSON to clients of that version or later.
     private static final int VERSION = 401;
 
-    /// @param accessKey empty for none
+    /// The credentials for RocketMQ.
+    ///
+    /// @param accessKey the access key; empty if no login is needed
     record Login(String accessKey, String secret) {}
 
     private record Response(JsonObject fields, byte[] body) {}
@@ -59,7 +62,8 @@ final class RunningBroker implements SourceBroker {
         }
     }
 
-    /// Passes on a connection to the master of each broker that a name server knows, in the order of their names.
+    /// Connects to the master of each broker that a name server knows, in the order of their names,
+    /// and passes each connection to the consumer.
     static void connectAll(String nameServer, Login login, Consumer<SourceBroker> each) throws IOException {
         try (var asked = new RunningBroker("the name server", nameServer, login)) {
             var clusters = SourceBroker.parse(asked.call(CLUSTERS, Map.of()).body(), asked.origin);
@@ -148,7 +152,7 @@ final class RunningBroker implements SourceBroker {
     @Override
     public List<BrokerMessage> messages(String topic, int queue, long offset) throws IOException {
         Map<String, Object> fields = new HashMap<>(Map.of("topic", topic, "queueId", queue, "queueOffset", offset));
-        // The request brings its filter, and stores no offset.
+        // These fields make the request carry its own filter, and keep the broker from storing a consumer offset.
         fields.putAll(
                 Map.of("consumerGroup", "TOOLS_CONSUMER", "sysFlag", 4, "subscription", "*", "expressionType", "TAG"));
         fields.putAll(Map.of("maxMsgNums", 32, "commitOffset", 0, "suspendTimeoutMillis", 0, "subVersion", 0));
@@ -160,7 +164,8 @@ final class RunningBroker implements SourceBroker {
         return messages;
     }
 
-    /// A broker can be behind the clock with its timers. RocketMQ 4 has none.
+    /// Requests the broker's timer checkpoint, because its timers can lag behind the clock. Returns
+    /// 0 if it has no timed messages, as in RocketMQ 4.
     @Override
     public long timersDoneMillis() throws IOException {
         if (ends(TIMERS, 0).next() <= 0) {

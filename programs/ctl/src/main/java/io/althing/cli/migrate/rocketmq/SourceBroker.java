@@ -8,12 +8,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// One broker of RocketMQ: while it runs, or its files.
+/// One RocketMQ broker as the source of a migration, read either over the network or from its
+/// files.
 interface SourceBroker extends Closeable {
-    /// The topic in which RocketMQ 5 keeps messages with a time.
+    /// The internal topic in which RocketMQ 5 keeps timed messages, which are due at a given time.
     String TIMERS = "rmq_sys_wheel_timer";
 
-    /// The settings of a broker. Its files and its responses have the same JSON.
+    /// The kinds of settings that a broker has. Each kind has the same JSON format in the broker's
+    /// files and in its responses.
     enum Settings {
         TOPICS("topics.json", 21, "topicConfigTable"),
         GROUPS("subscriptionGroup.json", 201, "subscriptionGroupTable"),
@@ -31,24 +33,30 @@ interface SourceBroker extends Closeable {
         }
     }
 
+    /// The range of offsets in a queue.
+    ///
     /// @param first the offset of the oldest message
-    /// @param next that after the last one
+    /// @param next the offset after the newest message
     record Ends(long first, long next) {}
 
     String name();
 
-    /// Returns the table of the settings.
+    /// Returns the broker's settings of one kind, as a JSON object with one field per entry.
     JsonObject settings(Settings kind) throws IOException;
 
     Ends ends(String topic, int queue) throws IOException;
 
-    /// Returns at least one message, beginning with that at an offset within [#ends].
+    /// Returns one or more consecutive messages, starting at `offset`. The offset must be within
+    /// [#ends].
     List<BrokerMessage> messages(String topic, int queue, long offset) throws IOException;
 
-    /// Returns up to which time the broker has delivered messages with a time, since 1970.
+    /// Returns the time up to which the broker has delivered its timed messages, in milliseconds
+    /// since 1970.
     long timersDoneMillis() throws IOException;
 
-    /// @param origin for the error
+    /// Parses a JSON object.
+    ///
+    /// @param origin the file or server that the JSON comes from, for the error message
     static JsonObject parse(byte[] json, String origin) throws IOException {
         try {
             if (JsonParser.parseString(new String(json, StandardCharsets.UTF_8)) instanceof JsonObject object) {

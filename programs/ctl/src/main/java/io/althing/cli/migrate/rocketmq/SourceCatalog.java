@@ -32,7 +32,8 @@ final class SourceCatalog {
     /// A queue with the offsets of the groups that read it.
     record ReadQueue(SourceQueue queue, Map<String, Long> offsets) {}
 
-    /// The queues of all brokers, one broker after the other.
+    /// The queues of each topic. A topic's list has the queues of all brokers, one broker after
+    /// another.
     final SortedMap<String, List<ReadQueue>> topics = new TreeMap<>();
 
     final Set<String> orderedTopics = new HashSet<>();
@@ -113,7 +114,7 @@ final class SourceCatalog {
             }
         } else if (isEmpty
                 && ((permission & INHERITED) != 0 || name.endsWith("_REPLY_TOPIC") || name.startsWith(DEAD_LETTERS))) {
-            // A broker makes such topics itself, also with its own name and that of its cluster.
+            // Skip empty topics that a broker creates itself, such as those named after the broker and its cluster.
             return;
         } else if ((permission & READ) == 0 && broker instanceof RunningBroker) {
             inventory.omit("topics that cannot be read", name, "allow it with mqadmin updateTopicPerm -p 6");
@@ -125,7 +126,8 @@ final class SourceCatalog {
         }
     }
 
-    /// Only the cluster writes dead letters, so the old ones get a topic of their own.
+    /// Returns the name that a topic gets in the cluster. RocketMQ's dead letters go to a separate
+    /// topic, because only the cluster itself may write to its dead-letter topics.
     private static String target(String topic) {
         return topic.startsWith(DEAD_LETTERS) ? topic.substring(DEAD_LETTERS.length()) + ".old-dead-letters" : topic;
     }

@@ -6,18 +6,18 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 
-/// A queue of a broker.
+/// One queue of a topic on one RocketMQ broker.
 record SourceQueue(SourceBroker broker, String topic, int number, SourceBroker.Ends ends) {
     static SourceQueue of(SourceBroker broker, String topic, int number) throws IOException {
         return new SourceQueue(broker, topic, number, broker.ends(topic, number));
     }
 
-    /// Returns the nearest offset that the queue has.
+    /// Clamps an offset to the range of offsets in this queue.
     long within(long offset) {
         return Math.clamp(offset, ends.first(), Math.max(ends.first(), ends.next()));
     }
 
-    /// Returns the messages from an offset to the end. They are read as they are needed.
+    /// Returns the messages from an offset to the end of the queue. They are read lazily.
     Iterable<BrokerMessage> from(long start) {
         return () -> new Iterator<>() {
             private final Deque<BrokerMessage> read = new ArrayDeque<>();

@@ -13,23 +13,26 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where the messages of a topic go. Each queue of a broker becomes one queue here, so its order stays. A copy
-/// has its old offset in a property, from which a second run knows where to continue.
+/// The plan for copying the messages of one topic. Each queue of each broker becomes one queue in
+/// the cluster, so the order of its messages is kept. Each copy has its old offset in a property,
+/// from which a second run knows where to continue.
 ///
-/// @param queues in the order of the brokers
+/// @param queues the plan for each queue, in the order of the brokers
 record TopicCopy(TopicSettings settings, List<QueueCopy> queues) {
     static final String SOURCE_OFFSET = "rocketmq.source-offset";
 
     private static final int QUEUES_MAX = 64;
 
-    /// @param number of the queue in the cluster
-    /// @param start the first offset of the source that is copied
-    /// @param shift an offset of the source, minus that of its copy
+    /// The plan for copying one queue.
+    ///
+    /// @param number the number of the queue in the cluster
+    /// @param start the first offset in the source that is copied
+    /// @param shift a message's offset in the source minus its offset in the cluster
     record QueueCopy(String topic, int number, ReadQueue source, long start, long shift) {}
 
-    /// Reads and checks all messages that move.
+    /// Plans the copy of a topic. It reads and validates all messages that will be copied.
     ///
-    /// @param existing null if the cluster has no such topic
+    /// @param existing the topic in the cluster; null if it does not exist yet
     static TopicCopy plan(
             String name, List<ReadQueue> sources, boolean isOrdered, @Nullable TopicState existing, Althing althing)
             throws IOException {
@@ -61,7 +64,8 @@ record TopicCopy(TopicSettings settings, List<QueueCopy> queues) {
         var settings = TopicSettings.of(name)
                 .queues(sources.size())
                 .type(isOrdered ? TopicSettings.Type.ORDERED : TopicSettings.Type.ANY);
-        // Each queue keeps its share of the size, and must have space for new messages, too.
+        // The retention size is divided evenly among the queues. Make each share twice the largest queue, so that
+        // new messages fit too.
         long retentionBytes = Math.max(settings.retentionBytes(), 2 * largestBytes * sources.size());
         return new TopicCopy(settings.retentionBytes(retentionBytes), queues);
     }
@@ -95,7 +99,8 @@ record TopicCopy(TopicSettings settings, List<QueueCopy> queues) {
             return new QueueCopy(topic, number, source, start, start);
         }
         long shift = Long.parseLong(copied) - oldest.getFirst().offset();
-        // The copies have no gaps, even if groups have gone on in RocketMQ since the last run.
+        // Continue right after the last copy, so that there is no gap even if groups have consumed more in RocketMQ
+        // since the last run.
         return new QueueCopy(topic, number, source, source.queue().within(Math.min(start, end + shift)), shift);
     }
 }
