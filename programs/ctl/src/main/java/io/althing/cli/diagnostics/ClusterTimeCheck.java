@@ -5,13 +5,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reports what a member has found when it compared the cluster's time with the members' clocks.
+/// Reports a member whose clock differs from the majority's, and a cluster time that differs from
+/// the majority's clocks. The members measure both and publish them as metrics.
 final class ClusterTimeCheck {
     private static final String CHECK = "cluster-time";
 
     private ClusterTimeCheck() {}
 
-    /// Returns no finding if the clocks agree.
+    /// Returns the findings for one member. The list is empty if the clocks agree.
     static List<Finding> of(MemberReport member) {
         List<Finding> all = new ArrayList<>();
         double error = seconds(member, "althing_clock_error_seconds");
@@ -33,7 +34,8 @@ final class ClusterTimeCheck {
                                     + " The jump is held back for ten minutes at most. If the clocks are wrong, set"
                                     + " them now; if they are right, wait, or run `ctl accept-clock-jump`,"
                                     + " which cannot be undone"
-                            : "the clocks were set back: check NTP. Delays and time-outs keep their length"));
+                            : "the clocks were set back; check NTP. Running delays and timeouts are not"
+                                    + " affected"));
         }
         return all;
     }

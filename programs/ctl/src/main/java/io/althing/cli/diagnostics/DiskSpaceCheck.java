@@ -9,7 +9,8 @@ import java.util.List;
 final class DiskSpaceCheck {
     private static final String CHECK = "disk-space";
 
-    /// The journal keeps up to 1.5 GiB for members that are behind and for backups.
+    /// The free space that the journal's disk should have. The journal keeps up to 1.5 GiB for
+    /// lagging members and for backups.
     private static final long JOURNAL_BYTES = 2_000_000_000;
 
     private DiskSpaceCheck() {}
@@ -27,7 +28,7 @@ final class DiskSpaceCheck {
     }
 
     private static Finding data(String member, MemberStatus status, long free) {
-        // The space for data up to the quota, and the same again for copies.
+        // The space that the data needs to grow to the quota.
         long wanted = Math.max(status.quotaBytes() - status.dbBytes(), 0);
         long old = status.dbBytes() - status.dbBytesInUse();
         String text = ByteSize.of(free) + " are free";
@@ -35,17 +36,18 @@ final class DiskSpaceCheck {
             return Finding.warning(
                     CHECK,
                     member,
-                    text + ", and old versions take " + ByteSize.of(old),
-                    "use `ctl compact REVISION` and start members with --auto-compaction-retention 1h: writes are"
-                            + " refused when the disk is nearly full");
+                    "the disk is filling up: " + text + ", and old versions take " + ByteSize.of(old),
+                    "delete old versions with `ctl compact REVISION`, and start the members with"
+                            + " --auto-compaction-retention 1h; writes are refused when the disk is nearly full");
         }
         return free < wanted
                 ? Finding.warning(
                         CHECK,
                         member,
-                        text + ", and the quota allows " + ByteSize.of(wanted) + " more",
-                        "free disk space, or lower --quota-backend-bytes: writes are refused when the disk is nearly"
-                                + " full")
+                        "the disk may fill up: only " + text + ", but the quota allows " + ByteSize.of(wanted)
+                                + " more data",
+                        "free disk space, or lower --quota-backend-bytes; writes are refused when the"
+                                + " disk is nearly full")
                 : Finding.ok(CHECK, member, text);
     }
 
@@ -55,8 +57,8 @@ final class DiskSpaceCheck {
                 ? Finding.warning(
                         CHECK,
                         member,
-                        text,
-                        "free space there, or enlarge the disk: writes are refused when it is nearly full")
+                        "only " + text + ", and it should have " + ByteSize.of(JOURNAL_BYTES) + " free",
+                        "free space on that disk, or enlarge it; writes are refused when it is nearly" + " full")
                 : Finding.ok(CHECK, member, text);
     }
 }

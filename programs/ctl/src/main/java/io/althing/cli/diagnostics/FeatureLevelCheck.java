@@ -5,20 +5,23 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// Reports the cluster's feature level, or the members that hold it back. One member's metrics have
-/// the levels of all, also of those that are down or run a build without these metrics.
+/// Reports the cluster's feature level, or the members that prevent it from rising. The feature
+/// level determines which features of a release the cluster may use.
+///
+/// The metrics of any one member contain the levels of all members, including those that are down
+/// or run a build without these metrics.
 final class FeatureLevelCheck {
     private static final String CHECK = "feature-level";
     private static final String MEMBERS = "althing_member_feature_level";
 
     private FeatureLevelCheck() {}
 
-    /// Returns no finding if no member reports levels.
+    /// Returns the findings. The list is empty if no member reports feature levels.
     static List<Finding> of(List<MemberReport> members) {
         return members.stream()
                 .map(MemberReport::metrics)
                 .filter(metrics -> metrics.has(MEMBERS))
-                // A member that is behind may not know of an upgrade yet.
+                // Use the metrics with the highest levels, because a lagging member may not know of an upgrade yet.
                 .max(Comparator.comparingDouble(metrics -> metrics.sum(MEMBERS)))
                 .map(FeatureLevelCheck::of)
                 .orElse(List.of());
@@ -33,13 +36,16 @@ final class FeatureLevelCheck {
                 .map(each -> Finding.warning(
                         CHECK,
                         name(each.getKey()),
-                        "it holds the cluster at feature level " + inUse + ", and others support " + highest,
-                        "upgrade it, raise its --feature-level-max, or start or remove it if it has never run"))
+                        "it holds the cluster at feature level " + inUse + ", although other members support level "
+                                + highest,
+                        "upgrade the member, or raise its --feature-level-max; if it has never run,"
+                                + " start it or remove it"))
                 .toList();
         return behind.isEmpty() ? List.of(Finding.ok(CHECK, "cluster", "it uses feature level " + inUse)) : behind;
     }
 
-    /// A member that has never started has only an id.
+    /// Extracts the member's name from the labels of a sample. Returns the id for a member that has
+    /// never started and therefore has no name.
     private static String name(String labels) {
         String name = labels.replaceFirst(".*name=\"(.*)\"", "$1");
         return name.isEmpty() ? labels.replaceFirst("server_id=\"(\\w+)\".*", "$1") : name;

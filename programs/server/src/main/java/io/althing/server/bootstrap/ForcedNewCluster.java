@@ -26,9 +26,11 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 
-/// `--force-new-cluster`: a member whose cluster has lost its majority for good continues as the
-/// only member of a new cluster, with the data on its disk. Revisions increase by a large step and
-/// everything before is marked as compacted, so that no watch or cache misses a change.
+/// Implements `--force-new-cluster`, the recovery from the permanent loss of a majority. The
+/// surviving member continues as the only member of a new cluster, with the data on its disk.
+///
+/// The revision increases by a large step, and all earlier revisions are marked as compacted.
+/// Watches and caches therefore have to reload, and cannot miss a change.
 public final class ForcedNewCluster {
     private static final System.Logger LOG = System.getLogger(ForcedNewCluster.class.getName());
 
@@ -42,13 +44,14 @@ public final class ForcedNewCluster {
         this.storedIdentity = storedIdentity;
     }
 
-    /// Converts the data directory into that of the only member of a new cluster. Does nothing if
-    /// that was done before: the flag may still be set at later starts.
+    /// Converts the data directory so that this member is the only member of a new cluster. Does
+    /// nothing if the directory has been converted before, because the flag may still be set at
+    /// later starts.
     public static void create(ServerConfig config) throws MemberStartException {
         StoredIdentity storedIdentity = MemberStartup.storedIdentity(config.dataDirectory())
                 .orElseThrow(() -> new MemberStartException(
-                        "--force-new-cluster goes on with what a member's data directory" + " holds, and "
-                                + config.dataDirectory() + " holds nothing: give the one that survived"));
+                        "--force-new-cluster needs the data of a member, but " + config.dataDirectory()
+                                + " has none: set --data-dir to the directory of the surviving member"));
         BootstrapInfo.ReplacedMember founder = storedIdentity.bootstrap().replacedMember();
         if (founder != null && founder.clusterId() != storedIdentity.identity().clusterId()) {
             LOG.log(
@@ -57,18 +60,18 @@ public final class ForcedNewCluster {
             return;
         }
         Path root = config.dataDirectory();
-        Path making = root.resolve("new-cluster");
+        Path staging = root.resolve("new-cluster");
         try {
-            new ForcedNewCluster(config, storedIdentity).rebuild(root, making);
+            new ForcedNewCluster(config, storedIdentity).rebuild(root, staging);
         } catch (IOException e) {
-            throw new MemberStartException("cannot found a new cluster in " + root + ": " + e.getMessage(), e);
+            throw new MemberStartException("cannot create a new cluster in " + root + ": " + e.getMessage(), e);
         }
     }
 
-    private void rebuild(Path root, Path making) throws MemberStartException, IOException {
-        disk.deleteTree(making);
-        disk.createDirectories(making);
-        Path file = making.resolve("snapshot.db");
+    private void rebuild(Path root, Path staging) throws MemberStartException, IOException {
+        disk.deleteTree(staging);
+        disk.createDirectories(staging);
+        Path file = staging.resolve("snapshot.db");
         ClusterBootstrap old = ClusterBootstrap.of(storedIdentity);
         MemberOptions survivor = old.options(config);
         try (QuorumLossRecovery left = QuorumLossRecovery.open(
@@ -77,15 +80,16 @@ public final class ForcedNewCluster {
             SnapshotWriter.write(storeSnapshot, file, () -> false);
         }
         ClusterBootstrap alone = soleMember(old);
-        Path member = making.resolve("member");
+        Path member = staging.resolve("member");
         Path journal = config.journalDirectory();
-        // Files cannot be moved to another disk in one step.
-        Path madeJournal = journal.startsWith(root)
+        // Build the new journal on the disk of the old one, because files cannot be moved to another disk
+        // atomically.
+        Path newJournal = journal.startsWith(root)
                 ? member.resolve("journal")
                 : journal.resolveSibling(journal.getFileName() + "-new-cluster");
-        disk.deleteTree(madeJournal);
+        disk.deleteTree(newJournal);
         Store.Applied begins = SnapshotRestore.restore(
-                alone.options(config, member, madeJournal),
+                alone.options(config, member, newJournal),
                 disk,
                 new RocksDbDirectory(member.resolve("store")),
                 random,
@@ -93,8 +97,8 @@ public final class ForcedNewCluster {
                         file,
                         new SnapshotReader.RestoreOptions(SnapshotRestoreCommand.DEFAULT_REVISION_BUMP, true),
                         SnapshotReader.ReadProgress.NONE));
-        Path aside = Quarantine.replaceFiles(disk, root, journal, member, madeJournal);
-        disk.deleteTree(making);
+        Path quarantine = Quarantine.replaceFiles(disk, root, journal, member, newJournal);
+        disk.deleteTree(staging);
         LOG.log(
                 System.Logger.Level.WARNING,
                 "event=force_new_cluster old_cluster={0} cluster={1} member={2} revision={3} kept={4}"
@@ -103,10 +107,11 @@ public final class ForcedNewCluster {
                 Long.toHexString(alone.clusterId()),
                 config.name(),
                 Long.toString(begins.revision()),
-                aside);
+                quarantine);
     }
 
-    /// A new identity, which no member of the old cluster knows.
+    /// Returns the identity of the only member of the new cluster. Both ids are new, so no member
+    /// of the old cluster knows them.
     private ClusterBootstrap soleMember(ClusterBootstrap old) {
         long now = InstantSource.system().instant().getEpochSecond();
         MemberId self = MemberIds.addedMember(

@@ -18,15 +18,16 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Decides which certificates are accepted: first by Java's rules, then by the operator's.
+/// Verifies the certificate of the other side. It applies Java's standard checks first, and then
+/// the operator's rules: revocation lists, allowed names and the source address.
 final class CertificateTrustManager extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager delegate;
     private final TlsOptions.TrustOptions trustOptions;
     private final RevocationLists revocationLists;
 
     private CertificateTrustManager(
-            X509ExtendedTrustManager usual, TlsOptions.TrustOptions trustOptions, RevocationLists revocationLists) {
-        this.delegate = usual;
+            X509ExtendedTrustManager standard, TlsOptions.TrustOptions trustOptions, RevocationLists revocationLists) {
+        this.delegate = standard;
         this.trustOptions = trustOptions;
         this.revocationLists = revocationLists;
     }
@@ -35,10 +36,10 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
         RevocationLists revocationLists =
                 trustOptions.revoked() == null ? RevocationLists.NONE : RevocationLists.read(trustOptions.revoked());
         return new CertificateTrustManager(
-                usual(Pem.certificates(trustOptions.authorities())), trustOptions, revocationLists);
+                standard(Pem.certificates(trustOptions.authorities())), trustOptions, revocationLists);
     }
 
-    private static X509ExtendedTrustManager usual(List<X509Certificate> authorities) throws IOException {
+    private static X509ExtendedTrustManager standard(List<X509Certificate> authorities) throws IOException {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
@@ -104,7 +105,8 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
         }
     }
 
-    /// Translates Java's error messages for operators.
+    /// Returns an exception whose message explains Java's verification error in terms that an
+    /// operator understands.
     private CertificateException explain(X509Certificate certificate, CertificateException original) {
         Throwable cause = original;
         while (cause != null) {
@@ -140,7 +142,7 @@ final class CertificateTrustManager extends X509ExtendedTrustManager {
         return delegate.getAcceptedIssuers();
     }
 
-    // Without a connection there is no address to check. Althing does not call these methods.
+    // The methods below always fail: without an SSLEngine there is no address to check. Althing does not call them.
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
