@@ -38,7 +38,9 @@ class TransactionOwnerTest {
     static void start() {
         cluster = TestCluster.start(1, "--bcrypt-cost=4");
         try (Althing setup = cluster.connect()) {
-            setup.shards().admin().addCluster("home", List.of(cluster.endpoint(0).toString()));
+            setup.shards()
+                    .admin()
+                    .addCluster("home", List.of(cluster.endpoint(0).toString()));
             setup.shards().admin().move(Bytes.of("a"), Bytes.EMPTY, "home", _ -> {});
             for (String name : List.of("root", "ann", "eve")) {
                 setup.access().addRole(name).await();
@@ -47,7 +49,9 @@ class TransactionOwnerTest {
             }
             for (String prefix : List.of("ann", "eve", "shards/")) {
                 var permission = new Permission(Permission.Kind.READWRITE, Keys.prefix(prefix));
-                setup.access().grant(prefix.equals("eve") ? "eve" : "ann", permission).await();
+                setup.access()
+                        .grant(prefix.equals("eve") ? "eve" : "ann", permission)
+                        .await();
             }
             setup.access().enable().await();
         }
@@ -88,7 +92,8 @@ class TransactionOwnerTest {
 
     private static long commit(Althing user, KeyTransactionId id, String key) {
         var request = CommitKeysRequest.newBuilder().setTransaction(id).addWrites(write(key, "x"));
-        return call(user, KeyTransactionsGrpc.getCommitMethod(), request.build()).getRevision();
+        return call(user, KeyTransactionsGrpc.getCommitMethod(), request.build())
+                .getRevision();
     }
 
     private static KeyTransactionOutcome rollBack(Althing user, KeyTransactionId id) {
@@ -158,7 +163,8 @@ class TransactionOwnerTest {
     void aPrewriteCanBeRepeatedButNotChanged() {
         PrewriteRequest first = prewrite(6);
         call(ann, ShardsGrpc.getPrewriteMethod(), first);
-        var changed = first.toBuilder().setWrites(0, write("sharded/6", "second")).build();
+        var changed =
+                first.toBuilder().setWrites(0, write("sharded/6", "second")).build();
         assertThatThrownBy(() -> call(ann, ShardsGrpc.getPrewriteMethod(), changed))
                 .isInstanceOf(InvalidRequestException.class);
     }

@@ -69,9 +69,10 @@ record KeysScenario(Recording log) {
         write(new KeysOperation.TakeLock(id(3), new KeyName(false, A), "bob", ""));
         write(new KeysOperation.TakeLock(id(4), new KeyName(false, A), "bob", ""));
         var reads = new ReadSet(List.of(new ReadSet.Point(A, 0)), List.of(new ReadSet.Span(A, B, 0)));
-        write(new KeysOperation.CommitOrdinary(holder, "ann", log.member.store().revision(), reads, List.of(A), List.of(B)));
-        log.writeRefused(
-                KeysModule.MACHINE.command(new KeysOperation.CommitOrdinary(id(5), "ann", 0, reads, List.of(A), List.of())));
+        write(new KeysOperation.CommitOrdinary(
+                holder, "ann", log.member.store().revision(), reads, List.of(A), List.of(B)));
+        log.writeRefused(KeysModule.MACHINE.command(
+                new KeysOperation.CommitOrdinary(id(5), "ann", 0, reads, List.of(A), List.of())));
         write(new KeysOperation.RollBack(id(6), "ann"));
         write(new KeysOperation.CountConflicts(List.of(new KeysOperation.Conflicts(new KeyName(false, A), 2))));
     }

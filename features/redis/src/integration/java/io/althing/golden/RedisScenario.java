@@ -1,12 +1,12 @@
 package io.althing.golden;
 
-import io.althing.feature.redis.state.command.SubscriberCount;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.althing.feature.redis.state.RedisModule;
 import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.RedisResult;
 import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.command.SubscriberCount;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.store.data.Bytes;
@@ -36,7 +36,14 @@ record RedisScenario(Recording log) {
                 .map(line -> new RedisWords(
                         Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList()))
                 .toList();
-        var result = log.write(RedisModule.MACHINE, new RedisOperation.Execute(2, commands, List.of(watched), rights, List.of(new SubscriberCount(Bytes.utf8("n*"), true, 2))));
+        var result = log.write(
+                RedisModule.MACHINE,
+                new RedisOperation.Execute(
+                        2,
+                        commands,
+                        List.of(watched),
+                        rights,
+                        List.of(new SubscriberCount(Bytes.utf8("n*"), true, 2))));
         assertThat(((RedisResult) result.response()).replies())
                 .hasSameSizeAs(commands)
                 .noneMatch(RedisReply.Failure.class::isInstance);

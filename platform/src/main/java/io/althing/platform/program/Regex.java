@@ -75,7 +75,8 @@ public final class Regex {
                 last = size + 1 + (isFlags ? outer.peek() : 0);
                 size += outer.pop() + 1;
             } else if (next == '{' && repetition.find(i) && repetition.start() == i) {
-                long times = repetition.group(1).length() > 4 ? SIZE_MAX : Long.parseLong(repetition.group(1));
+                String count = Objects.requireNonNull(repetition.group(1));
+                long times = count.length() > 4 ? SIZE_MAX : Long.parseLong(count);
                 size += last * times;
                 last *= times + 1;
                 i = repetition.end() - 1;

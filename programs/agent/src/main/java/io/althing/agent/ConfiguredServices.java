@@ -145,11 +145,11 @@ final class ConfiguredServices {
         ServerResponse response = servers.get(uri(kind + "s"), options.token(), Servers.SHORT);
         if (response.status() == 200) {
             JsonObject known = JsonParser.parseString(response.text()).getAsJsonObject();
+            var definitions = wanted.definitions();
             registered
                     .values()
-                    .removeIf(each -> each.kind().equals(kind)
-                            && !known.has(each.id())
-                            && wanted.definitions().containsKey(each.key()));
+                    .removeIf(each ->
+                            each.kind().equals(kind) && !known.has(each.id()) && definitions.containsKey(each.key()));
         }
     }
 

@@ -94,8 +94,8 @@ class CookbookTest {
 
     @Test
     void everyRecipeIsTried() throws IOException {
-        String tried = plain(Files.readString(
-                root().resolve("sdk/java/src/integration/java/io/althing/client/CookbookTest.java")));
+        String tried = plain(
+                Files.readString(root().resolve("sdk/java/src/integration/java/io/althing/client/CookbookTest.java")));
         Matcher recipes = RECIPE.matcher(Files.readString(root().resolve("docs/use/java-sdk.md")));
         int count = 0;
         while (recipes.find()) {

@@ -54,7 +54,7 @@ public final class RequestSequence extends ChannelDuplexHandler {
     void closeAfterResponse(Channel channel) {
         isLastResponse = true;
         if (!isBusy()) {
-            channel.close();
+            Channels.close(channel);
         }
     }
 

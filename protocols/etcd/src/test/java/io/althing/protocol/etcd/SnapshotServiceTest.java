@@ -3,12 +3,12 @@ package io.althing.protocol.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.althing.protocol.etcd.snapshot.SnapshotFile;
-import io.althing.protocol.etcd.snapshot.SnapshotReader;
-import io.althing.protocol.etcd.snapshot.SnapshotSummary;
 import io.althing.platform.ProtocolContext;
 import io.althing.platform.ProtocolOptions;
 import io.althing.platform.SoloMember;
+import io.althing.protocol.etcd.snapshot.SnapshotFile;
+import io.althing.protocol.etcd.snapshot.SnapshotReader;
+import io.althing.protocol.etcd.snapshot.SnapshotSummary;
 import io.althing.store.Store;
 import io.althing.store.StoreImporter;
 import io.althing.store.command.RangeQuery;

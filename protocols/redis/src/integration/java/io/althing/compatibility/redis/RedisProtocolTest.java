@@ -180,8 +180,11 @@ class RedisProtocolTest {
         try (var sender = SharedRedis.connect(0)) {
             String stores = "local n = redis.call('publish', 'coun' .. 'ted', 'x') redis.call('set', 'n', n) return n";
             assertThat(sender.call("EVAL", stores, "0")).isEqualTo(":2");
-            assertThat(other.run("GET n")).as("all members apply the same number").isEqualTo("$2");
-            assertThat(sender.call("EVAL", "return redis.call('PUBLISH', 'none', 'x')", "0")).isEqualTo(":0");
+            assertThat(other.run("GET n"))
+                    .as("all members apply the same number")
+                    .isEqualTo("$2");
+            assertThat(sender.call("EVAL", "return redis.call('PUBLISH', 'none', 'x')", "0"))
+                    .isEqualTo(":0");
             sender.run("MULTI");
             sender.run("PUBLISH counted x");
             sender.call("EVAL", "return redis.call(ARGV[1], 'counter', 'x')", "0", "publish");

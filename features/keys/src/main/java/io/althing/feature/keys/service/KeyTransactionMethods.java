@@ -1,6 +1,5 @@
 package io.althing.feature.keys.service;
 
-import io.althing.feature.keys.state.KeyOutcomes;
 import static io.althing.feature.keys.service.KeysMessages.bytes;
 import static io.althing.feature.keys.service.KeysMessages.id;
 import static io.althing.feature.keys.service.KeysMessages.wire;
@@ -15,6 +14,7 @@ import io.althing.api.v1.ReadKeysRequest;
 import io.althing.api.v1.ReadKeysResponse;
 import io.althing.api.v1.VersionedKey;
 import io.althing.feature.keys.state.KeyName;
+import io.althing.feature.keys.state.KeyOutcomes;
 import io.althing.feature.keys.state.KeysLimits;
 import io.althing.feature.keys.state.KeysModule;
 import io.althing.feature.keys.state.KeysOperation;
@@ -192,8 +192,8 @@ final class KeyTransactionMethods {
                             ? new Command.DeleteRange(KeyRange.single(key), false)
                             : new Command.Put(key, bytes(write.getValue()), write.getLease(), false, false, false));
         }
-        commands.addFirst(KeysModule.MACHINE.command(
-                new KeysOperation.CommitOrdinary(transaction, userOf(caller), request.getSnapshot(), reads, puts, deletes)));
+        commands.addFirst(KeysModule.MACHINE.command(new KeysOperation.CommitOrdinary(
+                transaction, userOf(caller), request.getSnapshot(), reads, puts, deletes)));
         commands.addAll(replica.effects(caller, request));
         return requests.commit(caller, new Command.Batch(commands).onBehalfOf(caller));
     }

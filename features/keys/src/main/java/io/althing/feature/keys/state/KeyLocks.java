@@ -1,7 +1,7 @@
 package io.althing.feature.keys.state;
 
-import io.althing.platform.state.RefusalException;
 import io.althing.platform.state.Refusal;
+import io.althing.platform.state.RefusalException;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.althing.feature.keys.state;
 
-import java.util.Comparator;
 import io.althing.platform.state.Refusal;
 import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps how transactions have ended. A transaction ends once: a client that has lost the response

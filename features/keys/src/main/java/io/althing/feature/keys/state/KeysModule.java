@@ -87,9 +87,14 @@ public final class KeysModule extends TypedStateMachine<KeysOperation> {
                         ReadSet.NONE,
                         Stream.of(request.name().key()));
             case KeysOperation.CommitOrdinary commit ->
-                Stream.concat(KeysPermissions.of(
-                        false, commit.reads(), Stream.concat(commit.puts().stream(), commit.deletes().stream())).stream(),
-                        KeysPermissions.toDecide(keys, commit.transaction()).stream()).toList();
+                Stream.concat(
+                                KeysPermissions.of(
+                                        false,
+                                        commit.reads(),
+                                        Stream.concat(commit.puts().stream(), commit.deletes().stream()))
+                                        .stream(),
+                                KeysPermissions.toDecide(keys, commit.transaction()).stream())
+                        .toList();
             case KeysOperation.RollBack rollBack -> KeysPermissions.toDecide(keys, rollBack.transaction());
             case KeysOperation.CommitInOneStep commit ->
                 KeysPermissions.of(

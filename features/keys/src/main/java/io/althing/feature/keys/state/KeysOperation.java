@@ -22,7 +22,8 @@ public sealed interface KeysOperation {
     }
 
     /// The first command of a batch whose other commands write the ordinary keys.
-    record CommitOrdinary(TxId transaction, String user, long snapshot, ReadSet reads, List<Bytes> puts, List<Bytes> deletes)
+    record CommitOrdinary(
+            TxId transaction, String user, long snapshot, ReadSet reads, List<Bytes> puts, List<Bytes> deletes)
             implements KeysOperation {}
 
     record RollBack(TxId transaction, String user) implements KeysOperation {}

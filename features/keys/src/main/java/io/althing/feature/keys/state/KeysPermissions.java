@@ -1,9 +1,9 @@
 package io.althing.feature.keys.state;
 
-import io.althing.store.module.KeyspaceView;
 import io.althing.store.auth.RangePermission;
 import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
+import io.althing.store.module.KeyspaceView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -58,12 +58,14 @@ final class Percolator {
 
     /// Returns whether the locks of the transaction were made by this same prewrite.
     private static boolean isRepeated(KeyspaceView keys, KeysOperation.Prewrite prewrite) {
-        return KeysTables.PREWRITERS.where(prewrite.transaction()).count(keys) == prewrite.writes().size()
+        return KeysTables.PREWRITERS.where(prewrite.transaction()).count(keys)
+                        == prewrite.writes().size()
                 && prewrite.writes().stream()
-                        .allMatch(write -> KeysTables.PREWRITES.get(keys, write.key()) instanceof KeysTables.Prewritten lock
-                                && lock.snapshot() == prewrite.snapshot()
-                                && lock.primaryCluster().equals(prewrite.primaryCluster())
-                                && Objects.equals(lock.value(), write.value()));
+                        .allMatch(write ->
+                                KeysTables.PREWRITES.get(keys, write.key()) instanceof KeysTables.Prewritten lock
+                                        && lock.snapshot() == prewrite.snapshot()
+                                        && lock.primaryCluster().equals(prewrite.primaryCluster())
+                                        && Objects.equals(lock.value(), write.value()));
     }
 
     static KeysResponse validate(Workspace keys, KeysOperation.ValidateReads validate) {

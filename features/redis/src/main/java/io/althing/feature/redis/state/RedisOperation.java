@@ -1,9 +1,9 @@
 package io.althing.feature.redis.state;
 
-import io.althing.feature.redis.state.command.SubscriberCount;
 import io.althing.feature.redis.state.command.RedisCommand;
 import io.althing.feature.redis.state.command.RedisCommands;
 import io.althing.feature.redis.state.command.RedisWords;
+import io.althing.feature.redis.state.command.SubscriberCount;
 import io.althing.feature.redis.state.data.RedisDatabase;
 import io.althing.feature.redis.state.data.RedisRights;
 import io.althing.platform.encoding.Validated;
@@ -16,7 +16,12 @@ public sealed interface RedisOperation {
     ///
     /// @param watched the keys of `WATCH`. If one of them has changed, no command is executed
     /// @param subscribers what `PUBLISH` counts in these commands
-    record Execute(int database, List<RedisWords> commands, List<Watched> watched, RedisRights rights, List<SubscriberCount> subscribers)
+    record Execute(
+            int database,
+            List<RedisWords> commands,
+            List<Watched> watched,
+            RedisRights rights,
+            List<SubscriberCount> subscribers)
             implements RedisOperation, Validated {
         public Execute(int database, List<RedisWords> commands, List<Watched> watched, RedisRights rights) {
             this(database, commands, watched, rights, List.of());

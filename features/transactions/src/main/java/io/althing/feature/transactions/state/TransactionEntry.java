@@ -116,6 +116,7 @@ final class TransactionEntry {
     StoredTransaction row(long timerMillis) {
         stuck += Boolean.compare(isCheckStuck(), isCheckCounted);
         isCheckCounted = isCheckStuck();
-        return new StoredTransaction(transaction(), called, open, next, checkMillis, timerMillis, begunBranches, isBegunSubmitted);
+        return new StoredTransaction(
+                transaction(), called, open, next, checkMillis, timerMillis, begunBranches, isBegunSubmitted);
     }
 }

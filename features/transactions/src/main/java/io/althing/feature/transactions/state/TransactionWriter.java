@@ -1,7 +1,5 @@
 package io.althing.feature.transactions.state;
 
-import java.util.stream.IntStream;
-import java.util.Objects;
 import static io.althing.feature.transactions.state.TransactionTables.BARRIER;
 import static io.althing.feature.transactions.state.TransactionTables.LOCKS;
 import static io.althing.feature.transactions.state.TransactionTables.NUMBERS;
@@ -20,6 +18,8 @@ import io.althing.store.data.Bytes;
 import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 
 /// Executes the operations of one request.
 final class TransactionWriter {
@@ -94,21 +94,24 @@ final class TransactionWriter {
             return;
         }
         long deadline = begin.timeoutMillis() == 0 ? 0 : log.timeAfter(begin.timeoutMillis());
-        var transaction = new TransactionEntry(new Transaction(
-                begin.transaction(),
-                begin.kind(),
-                TransactionState.ACTIVE,
-                begin.application(),
-                user,
-                deadline == 0 ? log.calendarMillis() : deadline - begin.timeoutMillis(),
-                deadline,
-                begin.retry(),
-                begin.check(),
-                0,
-                0,
-                0,
-                0,
-                ""), branchesOf(begin).size(), begin.isSubmitted());
+        var transaction = new TransactionEntry(
+                new Transaction(
+                        begin.transaction(),
+                        begin.kind(),
+                        TransactionState.ACTIVE,
+                        begin.application(),
+                        user,
+                        deadline == 0 ? log.calendarMillis() : deadline - begin.timeoutMillis(),
+                        deadline,
+                        begin.retry(),
+                        begin.check(),
+                        0,
+                        0,
+                        0,
+                        0,
+                        ""),
+                branchesOf(begin).size(),
+                begin.isSubmitted());
         for (BranchSpec spec : begin.branches()) {
             addBranch(transaction, spec, false);
         }

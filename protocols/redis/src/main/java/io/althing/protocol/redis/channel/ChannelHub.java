@@ -1,8 +1,8 @@
 package io.althing.protocol.redis.channel;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.RedisModule;
+import io.althing.feature.redis.state.RedisOperation;
 import io.althing.feature.redis.state.command.RedisGlob;
 import io.althing.feature.redis.state.data.RedisTables;
 import io.althing.platform.ProtocolContext;
@@ -215,7 +215,8 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
     public RedisOperation.Execute withSubscribers(RedisOperation.Execute operation) {
         return isEmpty()
                 ? operation
-                : operation.withSubscribers(SubscriberCounts.of(operation.commands(), this, context.member().store()));
+                : operation.withSubscribers(SubscriberCounts.of(
+                        operation.commands(), this, context.member().store()));
     }
 
     public int channelCount() {

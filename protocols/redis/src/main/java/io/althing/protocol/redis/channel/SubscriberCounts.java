@@ -47,7 +47,8 @@ public final class SubscriberCounts {
                 named.add(script == null ? Bytes.EMPTY : script.source());
             }
         }
-        if (!mayPublish && named.stream().noneMatch(word -> PUBLISH.matcher(text(word)).find())) {
+        if (!mayPublish
+                && named.stream().noneMatch(word -> PUBLISH.matcher(text(word)).find())) {
             return List.of();
         }
         Set<ChannelHub.Interest> interests = new LinkedHashSet<>();

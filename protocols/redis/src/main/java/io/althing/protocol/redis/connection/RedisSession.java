@@ -1,6 +1,5 @@
 package io.althing.protocol.redis.connection;
 
-import io.althing.protocol.redis.channel.SubscriberCounts;
 import static io.althing.feature.redis.state.command.RedisReplies.OK;
 import static io.althing.feature.redis.state.command.RedisReplies.array;
 import static io.althing.feature.redis.state.command.RedisReplies.bulk;
@@ -19,6 +18,7 @@ import io.althing.feature.redis.state.reply.RedisReply;
 import io.althing.platform.endpoint.ClientConnection;
 import io.althing.platform.error.RequestException;
 import io.althing.platform.permission.RouteAccess;
+import io.althing.protocol.redis.channel.SubscriberCounts;
 import io.althing.protocol.redis.connection.PlannedReply.Known;
 import io.althing.store.auth.AuthState;
 import io.althing.store.auth.Caller;
@@ -190,9 +190,10 @@ final class RedisSession {
                         result -> result.replies().getFirst() instanceof RedisReply.Failure failure
                                 ? failure
                                 : integer(environment.hub.receiversOf(words.get(1))));
-            case "eval", "evalsha" -> new PlannedReply.Awaited(
-                    environment.hub.withSubscribers(RedisOperation.Execute.of(database, words, rights())),
-                    result -> result.replies().getFirst());
+            case "eval", "evalsha" ->
+                new PlannedReply.Awaited(
+                        environment.hub.withSubscribers(RedisOperation.Execute.of(database, words, rights())),
+                        result -> result.replies().getFirst());
             default -> awaited(words, result -> result.replies().getFirst());
         };
     }
