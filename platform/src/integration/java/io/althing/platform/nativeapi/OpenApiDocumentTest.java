@@ -56,12 +56,12 @@ class OpenApiDocumentTest {
                 .get("/althing/v1/messaging/publish")
                 .getPost();
         assertThat(publish.getDescription())
-                .startsWith("Sends messages: all of them, or none.")
+                .startsWith("Sends messages atomically: all of them, or none.")
                 .endsWith("Permission: WRITE on topic/TOPIC.");
         assertThat(publish.getExtensions())
                 .containsEntry("x-althing-permission", Map.of("access", "WRITE", "keys", "topic/TOPIC"));
         Schema<?> consume = parsed.getOpenAPI().getComponents().getSchemas().get("althing.v1.ConsumeRequest");
-        assertThat(consume.getProperties().get("topic").getDescription()).isEqualTo("In the first request only.");
+        assertThat(consume.getProperties().get("topic").getDescription()).isEqualTo("The topic to consume. Set it only in the first request.");
     }
 
     @Test

@@ -6,14 +6,16 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A sorted tree of keys, with values or nested buckets.
+/// A bucket in a bbolt file: a sorted tree of keys, each with either a value or a nested bucket.
 public final class BoltBucket {
     private final BoltFile file;
     private final long root;
     private final long sequence;
     private final byte @Nullable [] inline;
 
-    /// @param root number of its root page, unless it is `inline`
+    /// @param root the number of the bucket's root page; unused for an inline bucket
+    /// @param inline the only leaf page of a small bucket that is stored inside its parent;
+    ///     otherwise null
     BoltBucket(BoltFile file, long root, long sequence, byte @Nullable [] inline) {
         this.file = file;
         this.root = root;
@@ -31,19 +33,19 @@ public final class BoltBucket {
         return new BoltBucket(file, root, head.getLong(), root == 0 ? rest : null);
     }
 
-    /// The bucket's sequence number; etcd does not use it.
+    /// Returns the bucket's sequence number. etcd does not use it.
     public long sequence() {
         return sequence;
     }
 
-    /// Returns a cursor over its keys in ascending order.
+    /// Returns a new cursor over the bucket's keys in ascending order.
     public BoltCursor cursor() throws IOException {
         var visited = file.newVisitedSet();
         return new BoltCursor(file, visited, inline == null ? file.page(root, visited) : file.inlinePage(inline));
     }
 
-    /// Returns the bucket with this name, or null. Reads all keys before it, so it suits buckets
-    /// with few keys.
+    /// Returns the nested bucket with this name, or null if there is none. This is a linear search,
+    /// so use it only on buckets with few keys.
     public @Nullable BoltBucket bucket(byte[] name) throws IOException {
         var boltCursor = cursor();
         while (boltCursor.next()) {

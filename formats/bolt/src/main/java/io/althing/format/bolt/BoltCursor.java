@@ -7,9 +7,10 @@ import java.util.BitSet;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// Iterates over one bucket, starting before its first key. Keeps one page of each level in memory.
+/// Iterates over the keys of one bucket in ascending order. The cursor starts before the first key,
+/// so call [#next] first. It keeps one page of each level of the tree in memory. Not thread-safe.
 public final class BoltCursor {
-    /// Deeper than any tree that fits on a disk.
+    /// The maximum depth of a tree. No valid tree that fits on a disk is this deep.
     private static final int DEPTH_MAX = 32;
 
     private static final class Position {
@@ -32,7 +33,7 @@ public final class BoltCursor {
         path.push(new Position(root));
     }
 
-    /// Moves to the next key; returns whether there is one.
+    /// Moves to the next key. Returns false if there are no more keys.
     public boolean next() throws IOException {
         while (!path.isEmpty()) {
             var position = path.element();
@@ -80,7 +81,9 @@ public final class BoltCursor {
         return position.treePage.isBucket(position.at);
     }
 
-    /// The bucket at the current position.
+    /// Returns the nested bucket at the current key.
+    ///
+    /// @throws IllegalStateException if the current key has a value rather than a bucket
     public BoltBucket bucket() throws BoltException {
         if (!isBucket()) {
             throw new IllegalStateException("the current key has a value, not a bucket");

@@ -2,8 +2,8 @@ package io.althing.format.bolt;
 
 import java.io.IOException;
 
-/// The file is not a bbolt file, or is damaged. The message is one line: which file, what is wrong,
-/// and on which page.
+/// Thrown if a file is not a bbolt file, or is damaged. The message is one line that names the
+/// file, the fault and, if known, the page.
 public final class BoltException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -9,13 +9,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a bbolt file. Its content is not trusted: all errors are reported as [BoltException]s, and
-/// reading needs no more time or memory than the size of the file justifies.
+/// Reads a bbolt file, one page at a time. The content is not trusted: damage is reported as a
+/// [BoltException], and cannot make the reader use time or memory out of proportion to the file's
+/// size.
 ///
-/// Reads one page at a time. Not safe for concurrent use, nor while the file is being written.
+/// Not thread-safe. The file must not be written while it is read.
 public final class BoltFile implements AutoCloseable {
-    /// A page is read together with its overflow pages. The longest are leaves with one large
-    /// value; values in etcd have a few MB at most.
+    /// The maximum size of a page together with its overflow pages, which are read into one buffer.
+    /// The longest pages are leaves with one large value, and values in etcd have a few MB at most.
     private static final long RUN_BYTES_MAX = 256L << 20;
 
     private final Path path;
@@ -42,7 +43,7 @@ public final class BoltFile implements AutoCloseable {
         }
     }
 
-    /// Returns the meta page of the later transaction that is complete.
+    /// Returns the valid meta page with the higher transaction number. A file has two meta pages.
     private static MetaPage newestMeta(Path path, FileChannel channel) throws IOException {
         MetaPage first = meta(channel, 0);
         MetaPage second = null;
@@ -73,17 +74,17 @@ public final class BoltFile implements AutoCloseable {
         return readFully(channel, bytes, at) ? MetaPage.decode(bytes) : null;
     }
 
-    /// The tree that contains all buckets.
+    /// Returns the root bucket, which contains all top-level buckets.
     public BoltBucket root() {
         return new BoltBucket(this, metaPage.root(), metaPage.sequence(), null);
     }
 
-    /// The size of the file in use, up to its last page.
+    /// Returns the number of bytes in use, from the start of the file to the end of its last page.
     public long sizeBytes() {
         return metaPage.pages() * metaPage.pageBytes();
     }
 
-    /// The number of bytes that all cursors together have read.
+    /// Returns the number of bytes that all cursors together have read.
     public long readBytes() {
         return pagesRead * metaPage.pageBytes();
     }
@@ -97,7 +98,8 @@ public final class BoltFile implements AutoCloseable {
         return new BitSet((int) metaPage.pages());
     }
 
-    /// Reads a page. A cursor may read each page only once; otherwise the tree is damaged.
+    /// Reads a page and records it in `visited`. If the cursor has visited the page before, the
+    /// tree is damaged, and this method throws a [BoltException].
     TreePage page(long number, BitSet visited) throws IOException {
         String where = path + " is damaged: page " + Long.toUnsignedString(number);
         if (number < 2 || number >= metaPage.pages()) {

@@ -11,12 +11,14 @@ import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a new bbolt file in one pass: buckets in ascending order of their names, and in each
-/// bucket the keys in ascending order. Keeps only a few pages in memory.
+/// Writes a new bbolt file in one pass. The caller adds the buckets in ascending order of their
+/// names, and the keys of each bucket in ascending order. The writer keeps only a few pages in
+/// memory. Not thread-safe.
 public final class BoltWriter implements AutoCloseable {
     public static final int DEFAULT_PAGE_BYTES = 4096;
 
-    /// Pages 0 and 1 are written last; until then the file is not a valid bbolt file.
+    /// The number of meta pages at the start of the file. They are written last, so an unfinished
+    /// file is not a valid bbolt file.
     private static final int META_PAGES = 2;
 
     private static final int BUFFER_BYTES = 1 << 20;
@@ -52,7 +54,8 @@ public final class BoltWriter implements AutoCloseable {
         return new BoltWriter(channel.position((long) META_PAGES * pageBytes), pageBytes);
     }
 
-    /// Ends the current bucket and starts one with a greater name.
+    /// Ends the current bucket and starts a new one. The name must sort after the previous bucket's
+    /// name.
     public void bucket(byte[] name) throws IOException {
         endBucket();
         requireOrder("bucket", bucketName, name);
@@ -61,7 +64,7 @@ public final class BoltWriter implements AutoCloseable {
         bucket = new PageTreeWriter(new AppendedPages(), pageBytes);
     }
 
-    /// Adds a key, which must be greater than the last one of this bucket.
+    /// Adds a key to the current bucket. The key must sort after the previous key of that bucket.
     public void put(byte[] key, byte[] value) throws IOException {
         requireOrder("key", lastKey, key);
         lastKey = key;

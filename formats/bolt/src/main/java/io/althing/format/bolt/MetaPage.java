@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param pages the number of pages in use
 record MetaPage(int pageBytes, long root, long sequence, long freelist, long pages, long transaction) {
-    /// The size of a meta page's header and content.
+    /// The size in bytes of a meta page's header and content.
     static final int BYTES = PageLayout.PAGE_HEADER_BYTES + 64;
 
     private static final int MAGIC = 0xED0CDAED;
@@ -44,7 +44,7 @@ record MetaPage(int pageBytes, long root, long sequence, long freelist, long pag
         return out.flip();
     }
 
-    /// The 64-bit FNV-1a hash.
+    /// Computes the checksum of a meta page, a 64-bit FNV-1a hash.
     private static long checksum(ByteBuffer content) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < CHECKED_BYTES; i++) {

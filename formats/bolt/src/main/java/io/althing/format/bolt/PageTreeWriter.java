@@ -6,8 +6,9 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Builds one tree from keys in ascending order: the leaves from left to right, and each higher
-/// level as the pages below it are completed. Keeps about two pages of each level in memory.
+/// Builds one B+ tree from keys that arrive in ascending order. It writes the leaves from left to
+/// right, and fills each higher level as the pages below it are completed. It keeps about two pages
+/// of each level in memory.
 final class PageTreeWriter {
     /// Receives completed pages.
     interface Pages {
@@ -17,7 +18,9 @@ final class PageTreeWriter {
         long nextNumber();
     }
 
-    /// @param child the number of the child page in a branch; the flags in a leaf
+    /// One entry of a page that has not been written yet.
+    ///
+    /// @param child in a branch, the number of the child page; in a leaf, the element's flags
     private record Element(byte[] key, byte[] value, long child) {
         int bytes() {
             return PageLayout.ELEMENT_BYTES + key.length + value.length;
@@ -54,7 +57,8 @@ final class PageTreeWriter {
     private final class Level {
         private final int height;
 
-        /// The last full page, not written yet: it may have to include a single remaining element.
+        /// The elements of the last full page. It is not written yet, because a branch may still
+        /// have to absorb a single element that is left over at the end.
         private List<Element> full = List.of();
 
         private List<Element> current = new ArrayList<>();
@@ -66,8 +70,8 @@ final class PageTreeWriter {
             this.height = height;
         }
 
-        /// bbolt cannot delete from a branch with a single child, so every branch gets at least
-        /// two, even if it needs an overflow page.
+        /// Returns whether `next` must go on a new page. bbolt cannot delete from a branch with a
+        /// single child, so every branch gets at least two, even if that needs an overflow page.
         private boolean isFull(Element next) {
             return bytes + next.bytes() > pageBytes && current.size() >= (height == 0 ? 1 : 2);
         }

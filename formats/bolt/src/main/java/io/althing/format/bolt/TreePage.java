@@ -2,8 +2,8 @@ package io.althing.format.bolt;
 
 import java.nio.ByteBuffer;
 
-/// A branch or leaf page with its overflow pages. All its elements are inside of it and do not
-/// overlap.
+/// A branch or leaf page together with its overflow pages. [#of] has verified that all elements lie
+/// inside the page and do not overlap.
 final class TreePage {
     private final ByteBuffer bytes;
     private final boolean isLeaf;
@@ -15,7 +15,7 @@ final class TreePage {
         this.count = count;
     }
 
-    /// Checks a page after it was read.
+    /// Validates the bytes of a page that was read from a file, and wraps them.
     ///
     /// @param bytes the whole page, little-endian
     /// @param where the location for error messages

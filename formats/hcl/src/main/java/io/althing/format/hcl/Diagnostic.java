@@ -1,6 +1,6 @@
 package io.althing.format.hcl;
 
-/// An error in a file.
+/// One error in an HCL file, with its location.
 public record Diagnostic(Location at, String message) {
     @Override
     public String toString() {

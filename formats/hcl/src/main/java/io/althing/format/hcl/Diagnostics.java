@@ -4,13 +4,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Collects errors, so that a user sees all of them at once. Several threads may use it.
+/// Collects errors in HCL files, so that a user sees all of them at once. Thread-safe.
 public final class Diagnostics {
     private static final int MAX_ERRORS = 200;
 
     private final Set<Diagnostic> errors = new LinkedHashSet<>();
 
-    /// Adds an error, unless the same one is there already, or 200 others are.
+    /// Adds an error. Duplicates are ignored, and so are all errors after the first 200.
     public synchronized void error(Location at, String message) {
         if (errors.size() < MAX_ERRORS) {
             errors.add(new Diagnostic(at, message));

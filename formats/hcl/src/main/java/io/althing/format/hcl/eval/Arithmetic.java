@@ -6,7 +6,7 @@ import io.althing.format.hcl.value.Type;
 import io.althing.format.hcl.value.Value;
 import java.math.BigDecimal;
 
-/// The operators of numbers, the comparisons, and negation.
+/// Evaluates the arithmetic operators, the comparisons, and the unary operators `-` and `!`.
 final class Arithmetic {
     private Arithmetic() {}
 

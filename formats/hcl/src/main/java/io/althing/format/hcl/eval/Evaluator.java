@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Evaluates expressions in one scope. It is immutable, and several threads may use it.
+/// Evaluates HCL expressions with a fixed set of names in scope. Immutable and thread-safe.
 public final class Evaluator {
     private final Bindings bindings;
     private final Map<String, Value> variables;
     private final Surroundings surroundings;
 
-    /// Makes an evaluator whose file functions resolve relative paths against `baseDirectory`.
+    /// Creates an evaluator whose file functions resolve relative paths against `baseDirectory`.
     public Evaluator(Bindings bindings, Path baseDirectory) {
         this(bindings, Map.of(), new Surroundings(baseDirectory, false, 0));
     }
@@ -37,20 +37,22 @@ public final class Evaluator {
         return new Evaluator(Bindings.NONE, Path.of("")).evaluate(expression, diagnostics);
     }
 
-    /// Returns an evaluator that also knows `name`, which hides a binding of that name.
+    /// Returns a copy of this evaluator with the additional variable `name`. The variable hides a
+    /// binding of the same name.
     public Evaluator with(String name, Value value) {
         Map<String, Value> more = new HashMap<>(variables);
         more.put(name, value);
         return new Evaluator(bindings, more, surroundings);
     }
 
-    /// Returns an evaluator in which `timestamp()` and `uuid()` are unknown, as in a plan.
+    /// Returns a copy of this evaluator with planning mode on or off. In planning mode,
+    /// `timestamp()` and `uuid()` return unknown values.
     public Evaluator planning(boolean planning) {
         return new Evaluator(bindings, variables, new Surroundings(surroundings.directory(), planning, 0));
     }
 
-    /// Returns the value of an expression. Each error goes to `diagnostics`, and the part that
-    /// has it counts as unknown.
+    /// Returns the value of an expression. Errors are added to `diagnostics` rather than thrown,
+    /// and a subexpression with an error evaluates to an unknown value.
     public Value evaluate(Expr expression, Diagnostics diagnostics) {
         try {
             return compute(expression, diagnostics);
@@ -134,7 +136,7 @@ public final class Evaluator {
             return Arithmetic.binary(
                     binary.operator(), evaluate(binary.left(), errors), evaluate(binary.right(), errors));
         }
-        // One side can decide, and then the errors of the other do not count.
+        // If one operand alone determines the result, the errors of the other operand are dropped.
         var held = new Diagnostics();
         List<Value> sides = List.of(evaluate(binary.left(), held), evaluate(binary.right(), held)).stream()
                 .map(side -> Coercion.convert(side, Type.BOOL))

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// One evaluation of a `for` expression.
+/// Evaluates a `for` expression. An instance collects the result of one evaluation.
 final class ForLoop {
     private final Expr.For loop;
     private final Diagnostics errors;
@@ -45,7 +45,8 @@ final class ForLoop {
                 .sensitiveIf(sensitive);
     }
 
-    /// As in Terraform, a condition that is wrong for any element is an error without elements too.
+    /// Checks the `if` condition of a loop over an empty collection. As in Terraform, a condition
+    /// that would fail for every element is an error even if there are no elements.
     private void checkCondition(Evaluator outer) {
         Evaluator scope = outer.with(loop.valueName(), Value.UNKNOWN);
         if (loop.keyName() != null) {
@@ -58,7 +59,7 @@ final class ForLoop {
     }
 
     private void visit(Evaluator outer, Value source, Value key, Value value) {
-        // The parts of a sensitive collection are marked too, so that no error quotes them.
+        // Mark the keys and values of a sensitive collection too, so that no error message quotes them.
         Evaluator scope = outer.with(loop.valueName(), value.sensitiveIf(source.isSensitive()));
         if (loop.keyName() != null) {
             scope = scope.with(loop.keyName(), key.sensitiveIf(source.isSensitive()));
@@ -84,7 +85,8 @@ final class ForLoop {
         }
     }
 
-    /// Notes a value on which the shape of the result depends, and returns whether it is known.
+    /// Returns whether a value that determines the shape of the result is known. If the value is
+    /// unknown or sensitive, the whole result becomes so too.
     private boolean decided(Value value) {
         sensitive |= value.isSensitive();
         known &= value.isKnown();

@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// One call of a function. Those that evaluate something themselves are implemented here.
+/// Evaluates one function call. Most functions come from [Builtins]. This class implements those
+/// that need the evaluator: `try`, `can`, `templatefile` and `templatestring`.
 final class FunctionCall {
     private static final int MAX_TEMPLATE_DEPTH = 16;
 
@@ -72,7 +73,8 @@ final class FunctionCall {
             var failures = new Diagnostics();
             Value value = evaluator.evaluate(argument, failures);
             for (Diagnostic failure : failures.all()) {
-                // Terraform would have a value here, so a fallback would be a wrong result.
+                // Do not fall back after an unsupported feature: Terraform would compute a value here, so the
+                // fallback would be a wrong result.
                 if (failure.message().contains("not supported")) {
                     errors.error(failure.at(), failure.message());
                     return Value.UNKNOWN;

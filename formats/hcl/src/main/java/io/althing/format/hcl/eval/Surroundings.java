@@ -2,7 +2,9 @@ package io.althing.format.hcl.eval;
 
 import java.nio.file.Path;
 
-/// What functions need besides their arguments.
+/// The context that functions need in addition to their arguments.
 ///
-/// @param templateDepth how many template files are being rendered, one inside the other
+/// @param directory the directory against which relative paths are resolved
+/// @param planning whether `timestamp()` and `uuid()` return unknown values
+/// @param templateDepth the number of nested templates that are being rendered
 record Surroundings(Path directory, boolean planning, int templateDepth) {}

@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Reads the `type` of a variable, such as `list(object({ port = optional(number, 80) }))`.
+/// Parses the `type` argument of a variable, such as `list(object({ port = optional(number, 80)
+/// }))`.
 public final class TypeConstraints {
     private TypeConstraints() {}
 
-    /// Returns the constraint. A part with an error counts as `any`.
+    /// Returns the type that an expression describes. An invalid part is reported to `diagnostics`
+    /// and treated as `any`.
     public static Type parse(Expr expression, Diagnostics diagnostics) {
         if (expression instanceof Expr.Variable variable) {
             Type type = Map.of(

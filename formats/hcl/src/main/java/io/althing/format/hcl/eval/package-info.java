@@ -1,4 +1,5 @@
-/// Evaluates HCL's expressions.
+/// Evaluates parsed HCL expressions to values. `Evaluator` is the entry point, and `Bindings`
+/// supplies the values of the names that expressions refer to.
 @NullMarked
 package io.althing.format.hcl.eval;
 

@@ -14,27 +14,30 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A function with its signature.
+/// A built-in HCL function: its signature and its implementation, the `body`.
 ///
-/// By default the body sees arguments that are converted, not null, wholly known and unmarked, and
-/// the result is sensitive if any part of an argument is.
+/// By default the body gets only arguments that are converted to the parameter types, not null,
+/// wholly known and without sensitive marks. The result is then marked as sensitive if any part of
+/// an argument was. `accepts` changes these defaults.
 ///
-/// @param parameters a letter for each: `s` string, `n` number, `l` list of strings, `L` list,
-///     `S` set, `.` anything. A final `*` repeats the last one zero or more times, and a final `?`
-///     makes it optional
-/// @param result the type of the result if an argument is unknown
+/// @param parameters one letter for each parameter: `s` string, `n` number, `l` list of strings,
+///     `L` list, `S` set, `.` anything. A final `*` repeats the last parameter zero or more times,
+///     and a final `?` makes it optional
+/// @param result the type of the unknown value that is returned if an argument is unknown
 public record Builtin(String parameters, Type result, Function<Given, Value> body, Set<Accepts> accepts) {
-    /// What a body handles itself.
+    /// The special kinds of argument that are passed to the body, rather than handled by
+    /// [Builtin#call].
     public enum Accepts {
-        /// Null arguments.
+        /// The body accepts null arguments.
         NULLS,
-        /// Arguments whose parts are unknown or sensitive.
+        /// The body accepts arguments that contain unknown or sensitive parts.
         PARTIAL,
-        /// Arguments that are unknown or sensitive as a whole.
+        /// The body also accepts arguments that are unknown or sensitive as a whole. It must mark
+        /// its result itself.
         EVERYTHING
     }
 
-    /// Makes a function with the default treatment of arguments.
+    /// Creates a function with the default treatment of arguments.
     public static Builtin of(String parameters, Type result, Function<Given, Value> body) {
         return new Builtin(parameters, result, body, Set.of());
     }
@@ -51,12 +54,12 @@ public record Builtin(String parameters, Type result, Function<Given, Value> bod
         return of(parameters, Type.DYNAMIC, body);
     }
 
-    /// Returns this function with [Accepts#NULLS].
+    /// Returns a copy of this function that accepts null arguments.
     public Builtin nulls() {
         return accepting(Accepts.NULLS);
     }
 
-    /// Returns this function with [Accepts#PARTIAL].
+    /// Returns a copy of this function that accepts arguments with unknown or sensitive parts.
     public Builtin partial() {
         return accepting(Accepts.PARTIAL);
     }
@@ -75,7 +78,8 @@ public record Builtin(String parameters, Type result, Function<Given, Value> bod
 
     /// Calls the function. Relative paths are resolved against `directory`.
     ///
-    /// @throws ValueException if the arguments do not fit
+    /// @param name the function's name, for error messages
+    /// @throws ValueException if the arguments are invalid, or the function fails
     public Value call(String name, List<Value> arguments, Path directory) {
         List<Value> converted = convert(name, arguments);
         boolean partial = accepts.contains(Accepts.PARTIAL);

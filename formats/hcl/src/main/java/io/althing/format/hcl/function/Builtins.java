@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The table of functions.
+/// The registry of built-in HCL functions, by name.
 public final class Builtins {
     private static final Map<String, Builtin> ALL = new TreeMap<>();
 
@@ -62,7 +62,7 @@ public final class Builtins {
         return Optional.ofNullable(ALL.get(name));
     }
 
-    /// Returns the names, sorted.
+    /// Returns the names of all registered functions, sorted.
     public static List<String> names() {
         return List.copyOf(ALL.keySet());
     }

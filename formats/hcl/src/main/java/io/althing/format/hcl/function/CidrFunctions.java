@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Functions of address ranges in CIDR notation.
+/// HCL's functions for IP address ranges in CIDR notation, such as `cidrsubnet`.
 final class CidrFunctions {
     private record Prefix(BigInteger start, int length, int bits) {
         static Prefix parse(String text) {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Reads RFC 4180 text whose first row names the columns.
+/// Implements `csvdecode`: parses CSV text (RFC 4180) whose first row names the columns.
 final class CsvRows {
     private static final Pattern FIELD = Pattern.compile("\\G(?:\"((?:[^\"]++|\"\")*+)\"|([^\",\n]*+))([,\n])");
 

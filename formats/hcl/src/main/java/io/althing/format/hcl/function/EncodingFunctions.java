@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 
-/// Encodings, hashes and identifiers.
+/// HCL's functions for encodings, hashes and UUIDs, such as `jsonencode` and `sha256`.
 final class EncodingFunctions {
     private static final Map<String, String> HASHES =
             Map.of("md5", "MD5", "sha1", "SHA-1", "sha256", "SHA-256", "sha512", "SHA-512");
@@ -64,7 +64,7 @@ final class EncodingFunctions {
         });
     }
 
-    /// Encodes as Go does, which escapes what is special in HTML.
+    /// Encodes a value as JSON. Like Go's encoder, it escapes `<`, `>` and `&`.
     static String json(Value value) {
         return HclJson.encode(value)
                 .toString()

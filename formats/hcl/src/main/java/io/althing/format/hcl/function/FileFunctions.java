@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Functions of files and paths.
+/// HCL's functions for files and paths, such as `file` and `basename`.
 final class FileFunctions {
     private FileFunctions() {}
 

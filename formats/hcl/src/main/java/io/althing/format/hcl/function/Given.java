@@ -13,21 +13,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The arguments of a call, and the directory against which paths are resolved.
+/// The arguments of a function call, and the directory against which relative paths are resolved.
 public record Given(List<Value> all, Path directory) {
     private static final int MAX_FILE_BYTES = 64 << 20;
 
-    /// Returns an argument.
+    /// Returns the argument at `index`, counted from 0.
     public Value get(int index) {
         return all.get(index);
     }
 
-    /// Returns a string argument.
+    /// Returns the argument at `index`, which must be a string.
     public String text(int index) {
         return get(index).asString();
     }
 
-    /// Returns the content of the UTF-8 file that an argument names.
+    /// Reads the UTF-8 file whose path is the argument at `index`. The file may have at most 64
+    /// MiB.
     public String fileText(int index) {
         return utf8(fileBytes(index));
     }

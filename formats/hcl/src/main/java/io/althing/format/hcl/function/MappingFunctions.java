@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Functions of maps and objects.
+/// HCL's functions for maps and objects, such as `lookup` and `merge`.
 final class MappingFunctions {
     private MappingFunctions() {}
 

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Functions with regular expressions in RE2's syntax.
+/// HCL's functions `regex`, `regexall` and `replace`. Patterns have the syntax of RE2.
 final class PatternFunctions {
     private static final Pattern GROUP_REFERENCE = Pattern.compile("\\$(?:\\$|\\{(\\w+)\\}|(\\w+))");
 
@@ -57,7 +57,8 @@ final class PatternFunctions {
         }
     }
 
-    /// As in Go, an empty match directly behind another match does not count.
+    /// Calls `action` for each match. As in Go, an empty match directly after another match is
+    /// skipped.
     private static void forEachMatch(Pattern pattern, String text, Consumer<Matcher> action) {
         Matcher match = pattern.matcher(text);
         int end = -1;

@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Functions of lists, sets and tuples.
+/// HCL's functions for lists, sets and tuples, such as `concat` and `flatten`.
 final class SequenceFunctions {
     private static final int MAX_RANGE = 1024;
     private static final int MAX_PRODUCT = 1_000_000;
@@ -151,7 +151,8 @@ final class SequenceFunctions {
                                 : value.elements().size());
     }
 
-    /// Unknown elements may turn out to be equal, so the size of such a set is not known.
+    /// Returns whether `value` is a set whose size is not known yet, because its unknown elements
+    /// may turn out to equal other elements.
     private static boolean uncertainSet(Value value) {
         return value.type() instanceof Type.SetOf && value.parts().size() > 1 && !value.isWhollyKnown();
     }

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Functions of strings. Lengths and offsets count what a reader sees as one character.
+/// HCL's string functions. Lengths and offsets count grapheme clusters, which a reader sees as
+/// single characters.
 final class StringFunctions {
     private static final Pattern CHARACTER = Pattern.compile("\\X");
     private static final Type STRINGS = new Type.ListOf(Type.STRING);
@@ -132,7 +133,7 @@ final class StringFunctions {
         List<String> characters = characters(given.text(0));
         int offset = given.integer(1) < 0 ? Math.max(0, characters.size() + given.integer(1)) : given.integer(1);
         int length = given.integer(2);
-        // Terraform takes the rest for a length of zero if the offset counts from the end.
+        // In Terraform, a length of zero with a negative offset means the rest of the string.
         boolean rest = length < 0 || (length == 0 && given.integer(1) < 0);
         return characters.stream()
                 .skip(offset)

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The verbs of `format`.
+/// Implements HCL's function `format`, with printf-style verbs such as `%s` and `%d`.
 final class TextFormat {
     private static final Pattern VERB =
             Pattern.compile("%([-+# 0]*+)(\\d{1,6})?(?:\\.(\\d{0,3}))?(?:\\[(\\d{1,6})])?(.?)");

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Functions of times in the form of RFC 3339.
+/// HCL's functions for timestamps in RFC 3339 format, such as `timeadd` and `formatdate`.
 final class TimeFunctions {
     private static final DateTimeFormatter RFC_3339 =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX", Locale.ROOT);

@@ -23,7 +23,7 @@ import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/// YAML as Terraform writes and reads it.
+/// Implements `yamlencode` and `yamldecode` with the same results as Terraform.
 final class YamlValues {
     private static final int WIDTH = 80;
     private static final int MAX_DEPTH = 200;

@@ -1,4 +1,4 @@
-/// The functions that expressions can call.
+/// The built-in functions that HCL expressions can call. `Builtins` looks them up by name.
 @NullMarked
 package io.althing.format.hcl.function;
 

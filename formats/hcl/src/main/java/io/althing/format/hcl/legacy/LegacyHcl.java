@@ -6,21 +6,26 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// Parses HCL 1, and JSON, which is nearly a part of it. Unlike HCL 2 it has no expressions and no
-/// templates, line ends mean nothing, and `a "b" { }` is the same as `a = { b = { } }`.
+/// Parses HCL 1. It also parses JSON, which is almost a subset of HCL 1. Unlike HCL 2, the language
+/// has no expressions and no templates, line ends have no meaning, and `a "b" { }` is the same as
+/// `a = { b = { } }`.
 public final class LegacyHcl {
     private static final int DEPTH_MAX = 32;
     private static final int NUMBER_LENGTH_MAX = 40;
 
-    /// A value in a file.
+    /// A parsed value: a scalar, a list or an object.
     public sealed interface Item {}
 
+    /// A value without parts.
+    ///
     /// @param value a string, a boolean or a [BigDecimal]
     public record Scalar(Object value) implements Item {}
 
     public record Sequence(List<Item> items) implements Item {}
 
-    /// @param members in their order; a name can be there several times
+    /// An object, or the body of a block.
+    ///
+    /// @param members the members in the order of the file; the same name can occur several times
     public record Members(List<Member> members) implements Item {}
 
     public record Member(String name, Item item) {}
@@ -32,9 +37,9 @@ public final class LegacyHcl {
         this.text = text;
     }
 
-    /// Returns the members of a file, without those that are `null`.
+    /// Parses a file and returns its top-level members. Members whose value is `null` are left out.
     ///
-    /// @throws IllegalArgumentException with the line, if the syntax is wrong
+    /// @throws IllegalArgumentException if the syntax is wrong; the message has the line number
     public static Members parse(String text) {
         var parser = new LegacyHcl(text);
         Members members = parser.accept('{') ? parser.members('}', 0) : parser.members('\0', 0);
@@ -49,7 +54,8 @@ public final class LegacyHcl {
         return new IllegalArgumentException("line " + line + ": " + what);
     }
 
-    /// Returns the next character after spaces and comments; zero at the end.
+    /// Skips white space and comments, and returns the next character without consuming it. Returns
+    /// zero at the end of the text.
     private char peek() {
         while (at < text.length()) {
             if (Character.isWhitespace(text.charAt(at))) {
@@ -190,7 +196,7 @@ public final class LegacyHcl {
         while (at < text.length()) {
             String line = restOfLine();
             if (line.strip().equals(marker)) {
-                // The marker's indentation is that of all lines.
+                // With `<<-`, remove the closing marker's indentation from every line.
                 return isIndented ? out.toString().indent(-line.indexOf(marker)) : out.toString();
             }
             out.append(line).append('\n');

@@ -1,4 +1,4 @@
-/// HCL 1, in which Consul's policies and configuration files are written.
+/// Parses HCL 1, the older language in which Consul's policies and configuration files are written.
 @NullMarked
 package io.althing.format.hcl.legacy;
 

@@ -2,5 +2,5 @@ package io.althing.format.hcl.syntax;
 
 import io.althing.format.hcl.Location;
 
-/// `name = expression`.
+/// An attribute in a file or block: `name = expression`.
 public record Attribute(String name, Expr expression, Location at) {}

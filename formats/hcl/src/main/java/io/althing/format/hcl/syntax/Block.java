@@ -3,5 +3,5 @@ package io.althing.format.hcl.syntax;
 import io.althing.format.hcl.Location;
 import java.util.List;
 
-/// `type "label" ... { body }`.
+/// A block in a file or in another block: `type "label" ... { body }`.
 public record Block(String type, List<String> labels, Body body, Location at) {}

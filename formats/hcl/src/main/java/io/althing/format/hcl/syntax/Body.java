@@ -4,7 +4,7 @@ import io.althing.format.hcl.Location;
 import java.util.List;
 import java.util.Optional;
 
-/// The content of a file or block, in the order of the source.
+/// The attributes and nested blocks of a file or block, each in the order of the source.
 public record Body(List<Attribute> attributes, List<Block> blocks, Location at) {
     /// Returns the attribute with this name.
     public Optional<Attribute> attribute(String name) {

@@ -8,52 +8,63 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An expression. A quoted string without interpolation is a [Literal].
+/// A node in the syntax tree of an expression. A quoted string without interpolation is parsed as a
+/// [Literal].
 public sealed interface Expr {
     /// Returns where the expression starts.
     Location at();
 
-    /// A string, number, bool or `null`.
+    /// A constant: a string, a number, a bool or `null`.
     record Literal(Value value, Location at) implements Expr {}
 
-    /// A bare name.
+    /// A name without quotes, such as `var` in `var.region`.
     record Variable(String name, Location at) implements Expr {}
 
-    /// `target.name`.
+    /// An attribute access: `target.name`.
     record Member(Expr target, String name, Location at) implements Expr {}
 
-    /// `target[key]`, or `target.0`.
+    /// An index access: `target[key]`, or `target.0`.
     record Index(Expr target, Expr key, Location at) implements Expr {}
 
-    /// `source[*].rest`. In `each`, the variable [#ELEMENT] stands for an element of `source`.
+    /// A splat expression such as `source[*].name`, which evaluates `each` for every element of
+    /// `source`. In `each`, the variable [#ELEMENT] stands for the current element.
     record Splat(Expr source, Expr each, Location at) implements Expr {
-        /// A name that no file can spell.
+        /// The name of the variable for the current element. It is not a valid identifier, so it
+        /// cannot clash with a name in a file.
         public static final String ELEMENT = "*";
     }
 
-    /// `name(arguments)`; `expand` says that the last argument is followed by `...`.
+    /// A function call: `name(arguments)`.
+    ///
+    /// @param expand whether the last argument is followed by `...`, so that its elements become
+    ///     separate arguments
     record Call(String name, List<Expr> arguments, boolean expand, Location at) implements Expr {}
 
-    /// `-operand` or `!operand`.
+    /// A unary operation: `-operand` or `!operand`.
     record Unary(String operator, Expr operand, Location at) implements Expr {}
 
-    /// `left operator right`.
+    /// A binary operation: `left operator right`.
     record Binary(String operator, Expr left, Expr right, Location at) implements Expr {}
 
-    /// `condition ? then : otherwise`, or a template's `if`.
+    /// A conditional: `condition ? then : otherwise`, or the `if` directive of a template.
     record Conditional(Expr condition, Expr then, Expr otherwise, Location at) implements Expr {}
 
-    /// `[elements]`.
+    /// A tuple constructor: `[elements]`.
     record TupleOf(List<Expr> elements, Location at) implements Expr {}
 
-    /// `{ key = value }`.
+    /// An object constructor: `{ key = value }`.
     record ObjectOf(List<Item> items, Location at) implements Expr {}
 
-    /// An item of an object. A bare name as key has become a [Literal].
+    /// One key and value in an object constructor. The parser turns a key that is an unquoted name
+    /// into a string [Literal].
     record Item(Expr key, Expr value) {}
 
-    /// `[for keyName, valueName in source : value if condition]`, or with `key` the form that
-    /// makes an object; `group` says that the value is followed by `...`.
+    /// A `for` expression: `[for keyName, valueName in source : value if condition]`.
+    ///
+    /// @param key the key expression of the form `{for ... : key => value}`, which builds an
+    ///     object; null for the form that builds a tuple
+    /// @param group whether the value is followed by `...`, which groups the values that have the
+    ///     same key
     record For(
             @Nullable String keyName,
             String valueName,
@@ -65,13 +76,15 @@ public sealed interface Expr {
             Location at)
             implements Expr {}
 
-    /// A string that is joined from parts.
+    /// A string with interpolations or directives. Its value is the concatenation of its parts.
     record Template(List<Expr> parts, Location at) implements Expr {}
 
-    /// A template's `for`: the strings that `loop` gives, joined.
+    /// The `for` directive of a template. Its value is the concatenation of the strings that `loop`
+    /// produces.
     record Join(For loop, Location at) implements Expr {}
 
-    /// `(inner)`, or `"${inner}"`.
+    /// An expression in parentheses, `(inner)`, or a string that consists of one interpolation,
+    /// `"${inner}"`. Both evaluate to the value of `inner`.
     record Group(Expr inner, Location at) implements Expr {}
 
     /// Returns the direct subexpressions.

@@ -36,7 +36,7 @@ final class ExprParser {
         });
     }
 
-    /// Reads a name, or a string without interpolation.
+    /// Parses the label of a block: a name, or a string without interpolation.
     String label() {
         if (in.peek() != '"') {
             return in.name();
@@ -249,7 +249,8 @@ final class ExprParser {
         return new Expr.For(head.keyName(), head.valueName(), head.source(), key, value, condition, group, at);
     }
 
-    /// Reads `key, value in source`. The caller replaces the rest of the result.
+    /// Parses the head of a loop, `key, value in source`. Only the names and the source of the
+    /// result are meaningful; the caller fills in the rest.
     Expr.For loopHead(Location at) {
         String first = in.name();
         String second = in.take(",") ? in.name() : null;

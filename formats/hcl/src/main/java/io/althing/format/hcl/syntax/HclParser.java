@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Parses HCL's native syntax. Texts are limited to 8 Mi characters and 200 levels of nesting.
+/// Parses HCL's native syntax. A text may have at most 8,388,608 characters and 200 levels of
+/// nesting.
 public final class HclParser {
     private static final int MAX_CHARACTERS = 8 << 20;
     private static final int MAX_ERRORS = 50;
@@ -30,7 +31,10 @@ public final class HclParser {
         this.diagnostics = diagnostics;
     }
 
-    /// Parses a file. Errors go to `diagnostics`, and the result lacks the items that have them.
+    /// Parses a file. Errors are added to `diagnostics`, and attributes or blocks that cannot be
+    /// parsed are left out of the result.
+    ///
+    /// @param file the file's name, for error messages
     public static Body parse(String file, String text, Diagnostics diagnostics) {
         return new HclParser(file, text, diagnostics).body(false);
     }
@@ -119,7 +123,8 @@ public final class HclParser {
         e.diagnostics().forEach(error -> diagnostics.error(error.at(), error.message()));
     }
 
-    /// Moves behind the item that starts at `start`, judging by brackets and quotes alone.
+    /// Recovers from a syntax error by skipping the attribute or block that begins at `start`. It
+    /// finds the end only by counting brackets and quotes.
     private void recover(int start, boolean inBraces) {
         int failedAt = in.offset;
         int open = 0;

@@ -9,11 +9,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// A name with the attributes and constant indexes that follow it: `a.b[0].c`.
+/// A reference in an expression: a name with the attributes and constant indexes that follow it,
+/// such as `a.b[0].c`.
 ///
 /// @param steps a string for each attribute, and a string or number for each index
 public record Reference(String root, List<Value> steps, Location at) {
-    /// Returns the reference if the whole expression is one, as in `depends_on`.
+    /// Returns the expression as a reference, or empty if the expression is anything more than a
+    /// plain reference.
     public static Optional<Reference> of(Expr expression) {
         return switch (expression) {
             case Expr.Variable variable -> Optional.of(new Reference(variable.name(), List.of(), variable.at()));
@@ -24,7 +26,8 @@ public record Reference(String root, List<Value> steps, Location at) {
         };
     }
 
-    /// Returns all references in an expression, without those to the variables of its own loops.
+    /// Returns all references inside an expression, except those to variables that its own loops
+    /// declare.
     public static List<Reference> in(Expr expression) {
         Optional<Reference> whole = of(expression);
         if (whole.isPresent()) {
@@ -45,7 +48,7 @@ public record Reference(String root, List<Value> steps, Location at) {
         return found;
     }
 
-    /// Returns the root and the strings that follow it, up to the first number.
+    /// Returns the root and the leading steps that are strings. For `a.b[0].c` that is `a` and `b`.
     public List<String> names() {
         return Stream.concat(
                         Stream.of(root),

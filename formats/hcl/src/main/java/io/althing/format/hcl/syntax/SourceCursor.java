@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/// A position in a text, with the rules for white space, comments and names.
+/// The parsers' current position in an HCL text. It skips white space and comments, and reads
+/// tokens and names.
 final class SourceCursor {
-    /// Bounds the height of the syntax tree, so that no walk over it exhausts the stack.
+    /// The maximum height of the syntax tree. The limit keeps recursive code from overflowing the
+    /// stack.
     static final int MAX_DEPTH = 200;
 
     final String text;
     int offset;
 
-    /// Whether line ends are white space, as they are between parentheses and brackets.
+    /// Whether line ends count as white space, as they do inside parentheses and brackets.
     boolean multiline;
 
     int depth;
@@ -127,7 +129,8 @@ final class SourceCursor {
         return !isNamePart(charAt(word.length())) && take(word);
     }
 
-    /// Reads something nested, in which line ends are white space or not.
+    /// Runs `reader` one nesting level deeper, with [#multiline] set to `ignoreLineEnds`. Restores
+    /// both afterwards.
     <T> T nested(boolean ignoreLineEnds, Supplier<T> reader) {
         boolean outer = multiline;
         int outerDepth = depth;
@@ -157,7 +160,8 @@ final class SourceCursor {
         return new HclException(List.of(new Diagnostic(here(), message)));
     }
 
-    /// An error after which nothing more is read.
+    /// Returns an exception for an error that ends parsing, and moves the cursor to the end of the
+    /// text.
     HclException fatal(String message) {
         HclException error = error(message);
         offset = text.length();

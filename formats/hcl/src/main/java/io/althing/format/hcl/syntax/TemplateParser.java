@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// Parses one quoted string, heredoc or template file: first into pieces, then into a tree.
+/// Parses one quoted string, heredoc or template file. It first splits the text into a flat list of
+/// pieces, and then builds the syntax tree from them.
 final class TemplateParser {
     private enum Kind {
         TEXT,
@@ -20,7 +21,8 @@ final class TemplateParser {
         ENDFOR
     }
 
-    /// A line of text at most, an interpolation, or a directive.
+    /// One piece of a template: literal text of at most one line, an interpolation `${...}`, or a
+    /// directive `%{...}`.
     private record Piece(Kind kind, StringBuilder text, Expr expression) {}
 
     private final SourceCursor in;
@@ -160,7 +162,7 @@ final class TemplateParser {
         return new Piece(kind, new StringBuilder(), expression);
     }
 
-    /// Removes the indentation that all lines share. Blank lines do not count, and keep theirs.
+    /// Removes the indentation that all lines share. Blank lines are ignored and left unchanged.
     private void unindent() {
         List<StringBuilder> starts = new ArrayList<>();
         int indent = Integer.MAX_VALUE;

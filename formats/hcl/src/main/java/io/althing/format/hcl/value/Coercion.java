@@ -8,14 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Converts values to types, and finds the type that several values can share.
+/// Converts values to other types by Terraform's rules, and finds a common type for several values.
 public final class Coercion {
     private Coercion() {}
 
-    /// Converts a value to a type or constraint, keeping marks and unknown parts, and filling in
-    /// the defaults of optional attributes.
+    /// Converts a value to a type or type constraint. Sensitive marks and unknown parts are
+    /// preserved. Missing optional attributes get their defaults.
     ///
-    /// @throws ValueException with the path to the part that does not fit
+    /// @throws ValueException if the value cannot be converted; the message names the part that
+    ///     failed
     public static Value convert(Value value, Type type) {
         if (type.isDynamic() || value.type().equals(type)) {
             return value;
@@ -27,7 +28,7 @@ public final class Coercion {
         try {
             return present(value, type).sensitiveIf(value.isSensitive());
         } catch (ValueException e) {
-            // The path would name the keys of a sensitive map.
+            // Hide the message for a sensitive value, because it can contain the keys of a map.
             throw value.isSensitive() ? new ValueException("the sensitive value does not fit the type " + type) : e;
         }
     }
@@ -124,7 +125,8 @@ public final class Coercion {
                 type.describe() + " is required, not " + value.type().describe());
     }
 
-    /// The type that a null or unknown value gets, or nothing if no value of `from` could convert.
+    /// Returns the type that a null or unknown value of type `from` has after conversion to `to`.
+    /// Returns empty if no value of `from` can be converted.
     private static Optional<Type> resultType(Type from, Type to) {
         if (from.isDynamic() || to.isDynamic()) {
             return Optional.of(to.isDynamic() ? from : to.withoutOptional());
@@ -150,7 +152,7 @@ public final class Coercion {
         return possible ? Optional.of(to.withoutOptional()) : Optional.empty();
     }
 
-    /// Returns the type to which all `types` convert, or nothing if there is none.
+    /// Returns the common type to which all `types` can be converted, or empty if there is none.
     public static Optional<Type> unify(List<Type> types) {
         List<Type> known =
                 types.stream().filter(type -> !type.isDynamic()).distinct().toList();
@@ -190,8 +192,9 @@ public final class Coercion {
                 : unify(parts).map(Type.ListOf::new);
     }
 
-    /// Terraform makes no new type for sets among other sequences. The lists decide, or else the
-    /// sets, even if the elements of the others then have to be parsed.
+    /// Returns the common type of sequences of which at least one is a set. As in Terraform, the
+    /// result takes its kind and element type from the lists, or from the sets if there is no list.
+    /// That holds even if the strings in the other sequences must then be parsed.
     private static Optional<Type> withSets(List<Type> types, List<Type> parts) {
         boolean list = types.stream().anyMatch(Type.ListOf.class::isInstance);
         return unify(types.stream()

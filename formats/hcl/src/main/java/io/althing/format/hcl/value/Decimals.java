@@ -5,10 +5,12 @@ import java.math.BigInteger;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/// Terraform's arithmetic, which rounds to binary numbers with 512 significant bits.
+/// Implements Terraform's arithmetic, which rounds to binary floating-point numbers with 512
+/// significant bits.
 ///
-/// A number is kept as the shortest decimal that identifies the binary number. With plain decimal
-/// arithmetic, a quotient would differ in its last digits, and Terraform would plan a change.
+/// Each number is stored as the shortest decimal that identifies the binary number. With plain
+/// decimal arithmetic, a quotient would differ from Terraform's in its last digits, and Terraform
+/// would plan a change.
 public final class Decimals {
     private static final int BITS = 512;
     private static final int MAX_DIGITS = 157;
@@ -16,9 +18,9 @@ public final class Decimals {
 
     private Decimals() {}
 
-    /// Reads a decimal number.
+    /// Parses a decimal number.
     ///
-    /// @throws ValueException if `text` is none
+    /// @throws ValueException if `text` is not a number, or is outside the supported range
     public static BigDecimal parse(String text) {
         try {
             if (text.length() <= 2 * MAX_EXPONENT && text.chars().allMatch(c -> c < 128)) {
@@ -38,17 +40,17 @@ public final class Decimals {
         return stripped.scale() < 0 ? stripped.setScale(0) : stripped;
     }
 
-    /// Returns the sum.
+    /// Returns the sum, rounded as Terraform rounds it.
     public static BigDecimal add(BigDecimal left, BigDecimal right) {
         return shortest(binary(binary(left).add(binary(right))));
     }
 
-    /// Returns the product.
+    /// Returns the product, rounded as Terraform rounds it.
     public static BigDecimal multiply(BigDecimal left, BigDecimal right) {
         return shortest(binary(binary(left).multiply(binary(right))));
     }
 
-    /// Returns the quotient.
+    /// Returns the quotient, rounded as Terraform rounds it.
     ///
     /// @throws ValueException if `right` is zero
     public static BigDecimal divide(BigDecimal left, BigDecimal right) {
@@ -58,7 +60,8 @@ public final class Decimals {
         return shortest(quotient(binary(left), binary(right)));
     }
 
-    /// Returns the remainder, with the sign of `left`; `left` itself if `right` is zero.
+    /// Returns the remainder of `left / right`, with the sign of `left`. Returns `left` if `right`
+    /// is zero.
     public static BigDecimal remainder(BigDecimal left, BigDecimal right) {
         if (right.signum() == 0) {
             return left;
@@ -69,7 +72,7 @@ public final class Decimals {
                         .negate());
     }
 
-    /// Returns the exact value of the binary number that `number` stands for.
+    /// Rounds `number` to 512 significant bits, and returns the exact decimal value of the result.
     public static BigDecimal binary(BigDecimal number) {
         return isSmallInteger(number) ? number : quotient(number, BigDecimal.ONE);
     }
@@ -105,7 +108,8 @@ public final class Decimals {
         if (isSmallInteger(exact)) {
             return exact;
         }
-        // Fewer digits need no trial: if they identify the number, the rest rounds to zeros.
+        // There is no need to try fewer digits. If a shorter decimal identifies the number, the extra digits round
+        // to zeros, which `canonical` strips.
         for (int digits = MAX_DIGITS - 5; digits < MAX_DIGITS; digits++) {
             BigDecimal rounded = exact.round(new MathContext(digits, RoundingMode.HALF_EVEN));
             if (binary(rounded).compareTo(exact) == 0) {

@@ -17,8 +17,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Values and types as JSON, in the forms of Terraform's state. Marks are not written. All methods
-/// throw [ValueException] for what does not fit.
+/// Converts values and types to and from JSON, in the format of Terraform's state. Sensitive marks
+/// are not written. The methods throw [ValueException] for invalid input.
 public final class HclJson {
     private HclJson() {}
 
@@ -36,13 +36,14 @@ public final class HclJson {
         }
     }
 
-    /// Encodes a wholly known value by its own type.
+    /// Encodes a value according to its own type. The value must be wholly known.
     public static JsonElement encode(Value value) {
         return encode(value, value.type());
     }
 
-    /// Encodes a wholly known value by a schema's type. Where that is [Type#DYNAMIC], the result
-    /// is an object with `value` and `type`.
+    /// Encodes a value according to the type that a schema declares. The value must be wholly
+    /// known. Where the declared type is [Type#DYNAMIC], the result is an object with the fields
+    /// `value` and `type`.
     public static JsonElement encode(Value value, Type type) {
         if (!value.isKnown()) {
             throw new ValueException("a value that is known only after apply cannot be written as JSON");
@@ -73,7 +74,7 @@ public final class HclJson {
                         : JsonParser.parseString(value.asNumber().toPlainString());
     }
 
-    /// Decodes what [#encode(Value, Type)] wrote. An attribute that is absent becomes null.
+    /// Decodes JSON that [#encode(Value, Type)] wrote. A missing attribute becomes null.
     public static Value decode(JsonElement json, Type type) {
         if (json.isJsonNull()) {
             return Value.nullOf(type);
@@ -161,11 +162,12 @@ public final class HclJson {
         return pair;
     }
 
-    /// Decodes what [#encodeType] wrote.
+    /// Decodes a type that [#encodeType] wrote.
     public static Type decodeType(JsonElement json) {
         try {
             if (json.isJsonPrimitive()) {
-                // If the enum were initialised before its interface, the constants of Type would stay null.
+                // Use the constants of Type, not Primitive.valueOf. If the enum were initialised before its
+                // interface, the constants of Type would stay null.
                 return switch (json.getAsString()) {
                     case "string" -> Type.STRING;
                     case "number" -> Type.NUMBER;

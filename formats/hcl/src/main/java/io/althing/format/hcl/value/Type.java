@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// The type of a value, or a constraint on it. `toString` gives the type as a `.tf` file has it.
+/// The type of an HCL value, or a type constraint of a variable. `toString` returns the type in the
+/// syntax of a `.tf` file.
 // Only these constants initialize Primitive: other code must not name its fields.
 @SuppressWarnings("ClassInitializationDeadlock")
 public sealed interface Type {
@@ -13,11 +14,11 @@ public sealed interface Type {
     Type NUMBER = Primitive.NUMBER;
     Type BOOL = Primitive.BOOL;
 
-    /// Any type: `any` in a constraint, and the type of a bare `null` or of an unknown value
-    /// whose type is not known either.
+    /// The placeholder for any type. It is `any` in a constraint. It is also the type of the
+    /// literal `null`, and of an unknown value whose type is not known either.
     Type DYNAMIC = Primitive.DYNAMIC;
 
-    /// The types without parts.
+    /// The types that have no elements or attributes.
     enum Primitive implements Type {
         STRING,
         NUMBER,
@@ -30,13 +31,13 @@ public sealed interface Type {
         }
     }
 
-    /// A type whose elements all have one type.
+    /// A list, set or map: a type whose elements all have the same type.
     sealed interface CollectionOf extends Type {
         /// Returns the type of the elements.
         Type element();
     }
 
-    /// A list.
+    /// The type of an ordered list.
     record ListOf(Type element) implements CollectionOf {
         @Override
         public String toString() {
@@ -44,7 +45,7 @@ public sealed interface Type {
         }
     }
 
-    /// A set.
+    /// The type of a set, whose elements are distinct and have no index.
     record SetOf(Type element) implements CollectionOf {
         @Override
         public String toString() {
@@ -52,7 +53,7 @@ public sealed interface Type {
         }
     }
 
-    /// A map with strings as keys.
+    /// The type of a map with strings as keys.
     record MapOf(Type element) implements CollectionOf {
         @Override
         public String toString() {
@@ -60,7 +61,7 @@ public sealed interface Type {
         }
     }
 
-    /// A sequence with a type for each element.
+    /// The type of a tuple: a sequence of fixed length, in which each element has its own type.
     record TupleOf(List<Type> elements) implements Type {
         @Override
         public String toString() {
@@ -68,17 +69,17 @@ public sealed interface Type {
         }
     }
 
-    /// An object.
+    /// The type of an object: a fixed set of named attributes, each with its own type.
     ///
-    /// @param optional only in constraints: the attributes that may be left out, each with its
-    ///     default, which may be a null value
+    /// @param optional the attributes that may be left out, each with its default, which may be a
+    ///     null value. Only type constraints have optional attributes
     record ObjectOf(Map<String, Type> attributes, Map<String, Value> optional) implements Type {
         /// Sorts the attributes by name.
         public ObjectOf {
             attributes = Value.sorted(attributes);
         }
 
-        /// Makes a type without optional attributes.
+        /// Creates an object type without optional attributes.
         public ObjectOf(Map<String, Type> attributes) {
             this(attributes, Map.of());
         }
@@ -104,7 +105,8 @@ public sealed interface Type {
         return this == Primitive.DYNAMIC;
     }
 
-    /// Returns the types of the direct parts.
+    /// Returns the types directly inside this type: the element type of a collection, or the types
+    /// of a tuple's elements or an object's attributes.
     default List<Type> parts() {
         return switch (this) {
             case Primitive _ -> List.of();
@@ -119,7 +121,8 @@ public sealed interface Type {
         return isDynamic() || parts().stream().anyMatch(Type::containsDynamic);
     }
 
-    /// Returns the type that values of this constraint have: no attribute is optional.
+    /// Returns this type with all optional attributes made required, at any depth. That is the type
+    /// of a value after its conversion to this constraint.
     default Type withoutOptional() {
         return switch (this) {
             case Primitive _ -> this;

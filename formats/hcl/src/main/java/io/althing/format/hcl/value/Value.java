@@ -15,18 +15,20 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// An immutable value with its type. It may be null, unknown until apply, and marked as sensitive.
+/// An immutable HCL value with its type. A value can be null, or unknown until apply. It can also
+/// be marked as sensitive. The "parts" of a value are its elements, entries or attributes.
 ///
-/// `equals` compares type, content and marks, and takes two unknown values of one type as equal.
-/// `toString` never shows a sensitive part. An accessor throws [ValueException] for a value that is
-/// null, unknown or of another type; it does not convert.
+/// `equals` compares the type, the content and the sensitive marks. Two unknown values of the same
+/// type are equal. `toString` never shows a sensitive part. Accessors such as [#asString] do not
+/// convert: they throw [ValueException] for a value that is null, unknown or of another type.
 public final class Value {
     private enum Absent {
         NULL,
         UNKNOWN
     }
 
-    /// The order of strings, keys and attributes: by code point, which is the order of UTF-8.
+    /// The sort order of strings, map keys and attribute names. It compares code points, which
+    /// gives the same order as comparing UTF-8 bytes.
     public static final Comparator<String> TEXT_ORDER = ValueOrder::compareText;
 
     public static final Value TRUE = new Value(Type.BOOL, true, false);
@@ -35,7 +37,7 @@ public final class Value {
     /// The literal `null`.
     public static final Value NULL = nullOf(Type.DYNAMIC);
 
-    /// A value of which not even the type is known.
+    /// An unknown value whose type is unknown too.
     public static final Value UNKNOWN = unknown(Type.DYNAMIC);
 
     private final Type type;
@@ -48,22 +50,23 @@ public final class Value {
         this.sensitive = sensitive;
     }
 
-    /// Returns a string, in Unicode's normal form C like all strings of HCL.
+    /// Creates a string value. Like all strings in HCL, the text is normalized to Unicode NFC.
     public static Value of(String text) {
         return new Value(Type.STRING, Normalizer.normalize(text, Normalizer.Form.NFC), false);
     }
 
-    /// Returns a number.
+    /// Creates a number value.
+    ///
+    /// @throws ValueException if the number's magnitude is beyond about 1e1000, or below about
+    ///     1e-1000 and not zero
     public static Value of(BigDecimal number) {
         return new Value(Type.NUMBER, Decimals.canonical(number), false);
     }
 
-    /// Returns a number.
     public static Value of(long number) {
         return of(BigDecimal.valueOf(number));
     }
 
-    /// Returns a bool.
     public static Value of(boolean bool) {
         return bool ? TRUE : FALSE;
     }
@@ -78,18 +81,19 @@ public final class Value {
         return new Value(type, Absent.UNKNOWN, false);
     }
 
-    /// Returns a list. The elements must have the type `element`; if that contains
-    /// [Type#DYNAMIC], the elements decide.
+    /// Creates a list. The elements must have the type `element`. If that type contains
+    /// [Type#DYNAMIC], the element type is taken from the elements.
     public static Value list(Type element, List<Value> elements) {
         return new Value(new Type.ListOf(elementType(element, elements)), List.copyOf(elements), false);
     }
 
-    /// Returns a list of strings.
+    /// Creates a list of strings.
     public static Value strings(Collection<String> texts) {
         return list(Type.STRING, texts.stream().map(Value::of).toList());
     }
 
-    /// Returns a set, in Terraform's order. A sensitive element makes the whole set sensitive.
+    /// Creates a set without duplicates, sorted in Terraform's order. A sensitive element makes the
+    /// whole set sensitive.
     public static Value set(Type element, Collection<Value> elements) {
         Set<Value> seen = new HashSet<>();
         List<Value> distinct = elements.stream()
@@ -101,17 +105,17 @@ public final class Value {
         return new Value(new Type.SetOf(elementType(element, distinct)), distinct, marked);
     }
 
-    /// Returns a map.
+    /// Creates a map whose values have the type `element`.
     public static Value map(Type element, Map<String, Value> entries) {
         return new Value(new Type.MapOf(elementType(element, entries.values())), sorted(entries), false);
     }
 
-    /// Returns a tuple.
+    /// Creates a tuple, whose type follows from its elements.
     public static Value tuple(List<Value> elements) {
         return new Value(new Type.TupleOf(elements.stream().map(Value::type).toList()), List.copyOf(elements), false);
     }
 
-    /// Returns an object.
+    /// Creates an object, whose type follows from its attributes.
     public static Value object(Map<String, Value> attributes) {
         Map<String, Type> types = new HashMap<>();
         attributes.forEach((name, value) -> types.put(name, value.type));
@@ -135,7 +139,6 @@ public final class Value {
         return Collections.unmodifiableSortedMap(sorted);
     }
 
-    /// Returns the type.
     public Type type() {
         return type;
     }
@@ -145,12 +148,13 @@ public final class Value {
         return content == Absent.NULL;
     }
 
-    /// Returns whether this value is known; its parts may still be unknown. Null is known.
+    /// Returns whether this value is known. Its parts may still be unknown. A null value counts as
+    /// known.
     public boolean isKnown() {
         return content != Absent.UNKNOWN;
     }
 
-    /// Returns whether this value is known and not null, so that its accessor works.
+    /// Returns whether this value is known and not null, so that its content can be read.
     public boolean isPresent() {
         return !(content instanceof Absent);
     }
@@ -180,27 +184,29 @@ public final class Value {
         return sensitiveIf(true);
     }
 
-    /// Returns this value without its own mark; its parts keep theirs.
+    /// Returns this value without its top-level sensitive mark. Its parts keep their marks.
     public Value withoutOwnMark() {
         return sensitive ? new Value(type, content, false) : this;
     }
 
-    /// Returns this value without marks at any depth.
+    /// Returns this value without sensitive marks at any depth.
     public Value unmarked() {
         return containsSensitive() ? withoutOwnMark().mapParts(Value::unmarked) : this;
     }
 
-    /// Returns the text of a string.
+    /// Returns the text of this string value.
     public String asString() {
         return content(String.class, "a string");
     }
 
-    /// Returns a number, without trailing zeros behind the point.
+    /// Returns the content of this number value, without trailing zeros after the decimal point.
     public BigDecimal asNumber() {
         return content(BigDecimal.class, "a number");
     }
 
-    /// Returns a whole number of 64 bits.
+    /// Returns this number as a `long`.
+    ///
+    /// @throws ValueException if it is not a whole number that fits into 64 bits
     public long asLong() {
         try {
             return asNumber().longValueExact();
@@ -209,7 +215,9 @@ public final class Value {
         }
     }
 
-    /// Returns a whole number of 32 bits.
+    /// Returns this number as an `int`.
+    ///
+    /// @throws ValueException if it is not a whole number that fits into 32 bits
     public int asInt() {
         long number = asLong();
         if (number != (int) number) {
@@ -218,43 +226,47 @@ public final class Value {
         return (int) number;
     }
 
-    /// Returns a bool.
+    /// Returns the content of this bool value.
     public boolean asBool() {
         return content(Boolean.class, "a bool");
     }
 
-    /// Returns the elements of a list, set or tuple. They do not inherit this value's mark.
+    /// Returns the elements of a list, set or tuple. They do not inherit this value's sensitive
+    /// mark.
     @SuppressWarnings("unchecked") // Only the factories above make contents.
     public List<Value> elements() {
         return content(List.class, "a list, set or tuple");
     }
 
-    /// Returns the entries of a map or object, by name. They do not inherit this value's mark.
+    /// Returns the entries of a map or object, sorted by name. They do not inherit this value's
+    /// sensitive mark.
     @SuppressWarnings("unchecked") // Only the factories above make contents.
     public Map<String, Value> entries() {
         return content(Map.class, "a map or object");
     }
 
-    /// Returns an attribute or entry, which inherits this value's mark, or [#NULL] if it is absent.
+    /// Returns an attribute or entry, or [#NULL] if there is none with this name. The result
+    /// inherits this value's sensitive mark.
     public Value get(String name) {
         return entries().getOrDefault(name, NULL).sensitiveIf(sensitive);
     }
 
-    /// Returns this map or object with one entry added or replaced.
+    /// Returns a copy of this map or object with one entry added or replaced.
     public Value with(String name, Value value) {
         Map<String, Value> entries = new HashMap<>(entries());
         entries.put(name, value);
         return withEntries(entries);
     }
 
-    /// Returns the elements or the entries' values; nothing for any other value.
+    /// Returns the elements of a sequence, or the values of a map or object. Returns an empty
+    /// collection for any other value.
     public Collection<Value> parts() {
         return content instanceof List
                 ? elements()
                 : content instanceof Map ? entries().values() : List.of();
     }
 
-    /// Returns this value with `change` applied to each direct part.
+    /// Returns a copy of this value with `change` applied to each direct part.
     public Value mapParts(UnaryOperator<Value> change) {
         if (content instanceof Map) {
             Map<String, Value> entries = new HashMap<>(entries());
@@ -266,12 +278,13 @@ public final class Value {
                 : this;
     }
 
-    /// Returns a value of this kind and with this mark that has other entries.
+    /// Returns a copy of this map or object with its entries replaced. The sensitive mark is kept.
     public Value withEntries(Map<String, Value> entries) {
         return (type instanceof Type.MapOf map ? map(map.element(), entries) : object(entries)).sensitiveIf(sensitive);
     }
 
-    /// Returns a value of this kind and with this mark that has other elements.
+    /// Returns a copy of this list, set or tuple with its elements replaced. The sensitive mark is
+    /// kept.
     public Value withElements(List<Value> elements) {
         Value changed = type instanceof Type.ListOf list
                 ? list(list.element(), elements)

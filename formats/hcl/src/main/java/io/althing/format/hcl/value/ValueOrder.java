@@ -2,7 +2,7 @@ package io.althing.format.hcl.value;
 
 import java.util.stream.Collectors;
 
-/// The order in which Terraform lists the elements of a set.
+/// Compares values in the order in which Terraform lists the elements of a set.
 final class ValueOrder {
     private ValueOrder() {}
 
