@@ -13,28 +13,35 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The simulated clusters of the console's pages at this member, one per connection.
+/// The entry point of the console's Lab at one member. It accepts WebSocket connections from
+/// browser pages, and limits how many simulations exist and run at a time. Thread-safe.
 public final class Lab {
     @Limit(of = "simulated clusters of the console's Lab", beyond = "refused for now")
     static final int CLUSTERS_MAX = 16;
 
-    /// A script with the maximum number of moves, and a token, need half of it.
+    /// The maximum size of a request. A script with the maximum number of moves and a token needs
+    /// about half of this.
     static final int MESSAGE_BYTES_MAX = 64 << 10;
 
-    /// Limits the processor time that simulations take from the member.
+    /// The number of simulations that may run at the same time. It limits the processor time that
+    /// the Lab takes from the member.
     private static final int AT_ONCE = 1;
 
     /// Decides who may use the lab.
     public interface AccessCheck {
-        /// Blocks until the decision is known.
+        /// Checks whether the user with this token may use the lab. Blocks until the decision is
+        /// known.
         ///
-        /// @param token in the format of the header; empty without one
-        /// @return null if access is allowed
+        /// @param token the user's token, in the format of the HTTP header; empty if the user has
+        ///     none
+        /// @return the reason for a refusal, or null if access is allowed
         @Nullable
         Denial ask(String token) throws InterruptedException;
     }
 
-    /// @param httpStatus the status that the gateway would return
+    /// The reason why a user may not use the lab.
+    ///
+    /// @param httpStatus the status that the JSON gateway would return for the same refusal
     public record Denial(int httpStatus, String message) {}
 
     private final AccessCheck accessCheck;
@@ -49,7 +56,7 @@ public final class Lab {
         return accessCheck;
     }
 
-    /// Reserves one simulated cluster, and returns false if all are in use.
+    /// Reserves a slot for one simulated cluster. Returns false if all slots are in use.
     boolean tryAcquire() {
         return clusters.tryAcquire();
     }
@@ -58,7 +65,8 @@ public final class Lab {
         clusters.release();
     }
 
-    /// Waits for its turn, and then runs the simulation.
+    /// Waits until no other simulation is running, and then runs `simulation` on the calling
+    /// thread.
     <T> T inTurn(Supplier<T> simulation) throws InterruptedException {
         running.acquire();
         try {
@@ -68,18 +76,19 @@ public final class Lab {
         }
     }
 
-    /// Whether a request asks to switch the connection to WebSocket.
+    /// Returns whether a request asks to switch the connection to WebSocket.
     public static boolean isUpgrade(FullHttpRequest request) {
         HttpHeaders headers = request.headers();
         return headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true)
                 && headers.containsValue(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true);
     }
 
-    /// Switches the connection of a request to WebSocket, with its own simulated cluster. The
+    /// Switches the connection of a request to WebSocket, and starts a lab session on it. The
     /// client is not authenticated yet: its first message contains the token.
     ///
-    /// @param context the handler of requests, which must leave the pipeline afterwards
-    /// @return false if the request is invalid
+    /// @param context the context of the HTTP request handler, which the caller must remove from
+    ///     the pipeline afterwards
+    /// @return false if the request is not a valid WebSocket handshake
     public boolean connect(ChannelHandlerContext context, FullHttpRequest request) {
         if (!isUpgrade(request)
                 || !WebSocketHandshake.VERSION.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))) {

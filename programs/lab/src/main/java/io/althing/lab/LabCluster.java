@@ -22,8 +22,8 @@ import java.util.random.RandomGeneratorFactory;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Five members in virtual time, simulated millisecond by millisecond. Clock, disk and network are
-/// simulated; the members are [Raft], as in production.
+/// A simulated cluster of five members, which advances in virtual time, one millisecond per step.
+/// The members run the production [Raft] code; only clock, disk and network are simulated.
 final class LabCluster {
     static final int MEMBERS = 5;
 
@@ -76,7 +76,7 @@ final class LabCluster {
         return nowMillis * NANOS_PER_MILLI;
     }
 
-    /// Returns null while the member is down.
+    /// Returns the Raft instance of a member, or null while the member is down.
     @Nullable
     Raft raft(int member) {
         return rafts[member];
@@ -91,9 +91,9 @@ final class LabCluster {
         return nowMillis;
     }
 
-    /// Adds moves.
+    /// Schedules more moves.
     ///
-    /// @param more ascending by time
+    /// @param more the moves, sorted by time
     /// @throws IllegalArgumentException if a move lies in the past or before an existing one, or if
     ///     there are too many
     void add(List<LabScript.Move> more) {
@@ -160,7 +160,8 @@ final class LabCluster {
         }
     }
 
-    /// For inputs that only a leader accepts.
+    /// Delivers an input to all members. This is for inputs that only the leader accepts, so that
+    /// the caller need not find the leader.
     private void deliverToAll(RaftInput raftInput) {
         for (int i = 1; i <= MEMBERS; i++) {
             deliver(i, raftInput);
@@ -207,7 +208,8 @@ final class LabCluster {
         observer.sent(labNetwork.send(from, (int) send.to().value(), send.raftMessage(), nowMillis));
     }
 
-    /// Two members must never commit different entries at the same index (Raft §5.4.3).
+    /// Records a committed entry, and checks that no member has committed a different entry at the
+    /// same index (Raft §5.4.3).
     private void commit(LogEntry logEntry) {
         if (logEntry.index() > committed.size()) {
             committed.add(logEntry);

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// A request of a page to its simulated cluster.
+/// A request that a browser page sends to the Lab over its WebSocket.
 sealed interface LabRequest {
-    /// A number that the page chooses. All responses for this timeline contain it.
+    /// Returns the number by which the page identifies a simulation run. The responses repeat this
+    /// number.
     int timeline();
 
     /// Starts a new simulated cluster.
@@ -31,9 +32,9 @@ sealed interface LabRequest {
 
     /// Continues the current simulated cluster.
     ///
-    /// @param moves at times that have not been simulated yet
+    /// @param moves additional moves, at times that have not been simulated yet
     /// @param untilMillis the last millisecond to simulate
-    /// @param isToChange whether to stop before that, as soon as a member changes
+    /// @param isToChange whether to stop early, as soon as the state of a member changes
     record Continue(int timeline, List<LabScript.Move> moves, int untilMillis, boolean isToChange)
             implements LabRequest {
         public Continue {
@@ -42,10 +43,12 @@ sealed interface LabRequest {
         }
     }
 
-    /// Runs one or two models from their start, under the same moves.
+    /// Runs one or two protocol models from start to end with the same moves, so that the user can
+    /// compare them.
     ///
-    /// @param models as for [io.althing.lab.model.ModelKind#create]
-    /// @param wantsCatalog whether the response also has all models, scenarios and texts
+    /// @param models the models with their options, in the format of
+    ///     [io.althing.lab.model.ModelKind#create]
+    /// @param wantsCatalog whether the response should also list all models, scenarios and texts
     record Compare(
             int timeline, String token, List<String> models, int seed, List<StageMove> moves, boolean wantsCatalog)
             implements LabRequest {
@@ -55,6 +58,8 @@ sealed interface LabRequest {
         }
     }
 
+    /// Parses a request from JSON.
+    ///
     /// @throws IllegalArgumentException if the request is invalid; the message says why
     static LabRequest parse(String json) {
         try {

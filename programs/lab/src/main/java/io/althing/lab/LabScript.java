@@ -3,17 +3,20 @@ package io.althing.lab;
 import java.util.Comparator;
 import java.util.List;
 
-/// Actions on a [LabCluster] at fixed times. The same script with the same seed always leads to the
-/// same events.
+/// The input of a [LabCluster]: a list of moves, which are actions at fixed virtual times. The same
+/// script always leads to the same events.
 ///
-/// @param seed of all random values: timeouts of members and delays of messages
-/// @param voters number of initial voters; the other members stand by
-/// @param moves ascending by time
+/// @param seed the seed of all random values, which are the timeouts of members and the delays of
+///     messages
+/// @param voters the initial number of voters; the other members run, but are not part of the
+///     cluster yet
+/// @param moves the moves; the constructor sorts them by time
 record LabScript(long seed, int voters, List<Move> moves) {
     static final int MILLIS_MAX = 120_000;
     static final int MOVES_MAX = 300;
 
-    /// The possible actions. Links have a direction.
+    /// What a move does. `CUT`, `JOIN`, `SLOW` and `FAST` affect a network link only in the
+    /// direction from member `a` to member `b`.
     enum Action {
         CRASH,
         START,
@@ -26,8 +29,10 @@ record LabScript(long seed, int voters, List<Move> moves) {
         MEMBERS
     }
 
-    /// @param a the member concerned, from 1; for MEMBERS the new number of voters
-    /// @param b the other end of a link; otherwise 0
+    /// One action at a virtual time.
+    ///
+    /// @param a the member concerned, starting at 1; for `MEMBERS`, the new number of voters
+    /// @param b the other end of a link; 0 for actions that do not concern a link
     record Move(int atMillis, Action action, int a, int b) {
         Move {
             require(atMillis >= 0, "the time of a move");

@@ -4,16 +4,18 @@ import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The connection of a page, from its first message to its end.
+/// Executes the requests of one browser page, from its first message until the connection ends.
 final class LabSession {
     /// The first request must arrive within this time.
     private static final Duration FIRST_MESSAGE_MAX = Duration.ofSeconds(10);
 
-    /// An idle page releases its simulated cluster, and starts it again when it is next used.
+    /// The connection closes after this time without a request, which frees its simulated cluster.
+    /// The page starts the simulation again when it is next used.
     private static final Duration IDLE_MAX = Duration.ofMinutes(5);
 
-    /// Close codes of the range that RFC 6455 reserves for applications. Refused requests have the
-    /// HTTP status that the gateway would return, plus this number.
+    /// The start of the WebSocket close codes that RFC 6455 reserves for applications. A refused
+    /// request closes the connection with this number plus the HTTP status, such as 4400 for a bad
+    /// request.
     static final int OWN_CODE = 4_000;
 
     static final int BAD_REQUEST = OWN_CODE + 400;
@@ -21,11 +23,12 @@ final class LabSession {
 
     /// The connection to the page. Used by one thread.
     interface Connection {
-        /// Blocks until there is a message; returns null on timeout.
+        /// Waits for the next message from the page. Returns null if none arrives within
+        /// `patience`.
         @Nullable
         String next(Duration patience) throws InterruptedException;
 
-        /// Whether a message is waiting.
+        /// Returns whether a message from the page is waiting.
         boolean hasNext();
 
         /// Blocks until the message has been sent.
@@ -42,7 +45,8 @@ final class LabSession {
         this.connection = connection;
     }
 
-    /// Executes the requests of the page; returns why the connection ends.
+    /// Executes the page's requests until the session ends. Returns the status with which to close
+    /// the connection.
     WebSocketCloseStatus run() throws InterruptedException {
         try {
             LabRequest first = next(FIRST_MESSAGE_MAX);
@@ -66,7 +70,8 @@ final class LabSession {
         }
     }
 
-    /// Checks the token with each request, because it may expire before the page is closed.
+    /// Waits for the next request, and checks that the user may make it. The token is checked each
+    /// time, because it may expire while the page is open.
     private LabRequest next(Duration patience) throws InterruptedException, SessionEnd {
         String message = connection.next(patience);
         if (message == null) {
@@ -101,7 +106,7 @@ final class LabSession {
             if (piece.isReported()) {
                 connection.send(piece.json());
             }
-            // A new request replaces the rest of the current one.
+            // A new request cancels the rest of the current one.
         } while (!piece.isLast() && !connection.hasNext());
     }
 
@@ -113,7 +118,7 @@ final class LabSession {
         return labTimeline;
     }
 
-    /// Ends the connection.
+    /// Thrown to end the session with a WebSocket close status.
     private static final class SessionEnd extends Exception {
         private static final long serialVersionUID = 1;
         private final transient WebSocketCloseStatus why;

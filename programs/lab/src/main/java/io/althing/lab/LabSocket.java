@@ -18,17 +18,19 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The WebSocket connection of a page. Messages arrive on the event loop; a virtual thread executes
-/// them one after the other, and ends with the connection.
+/// The Netty handler for the WebSocket connection of one browser page. Messages arrive on the event
+/// loop and are queued. A virtual thread executes them in order in a [LabSession], and ends with
+/// the connection.
 @SuppressWarnings("FutureReturnValueIgnored") // A write or a close fails only if the browser has gone.
 final class LabSocket extends ChannelInboundHandlerAdapter implements LabSession.Connection {
-    /// A page has one running request, and perhaps another that replaces it.
+    /// The maximum number of queued requests; more close the connection. A page normally has one
+    /// running request, and at most one more that replaces it.
     private static final int WAITING_MAX = 8;
 
-    /// A page that receives nothing for this time is considered disconnected.
+    /// If a message cannot be sent within this time, the page counts as disconnected.
     private static final long STALL_SECONDS_MAX = 30;
 
-    /// The longest reason that fits into a close frame.
+    /// The maximum length of the reason text, which must fit into a WebSocket close frame.
     private static final int REASON_BYTES_MAX = 120;
 
     private final Lab lab;
@@ -36,7 +38,8 @@ final class LabSocket extends ChannelInboundHandlerAdapter implements LabSession
     private @Nullable ChannelHandlerContext context;
     private @Nullable Thread session;
 
-    /// Used by the event loop only: no more messages are accepted.
+    /// Whether the connection is closing, so that further messages are ignored. Accessed only on
+    /// the event loop.
     private boolean isClosing;
 
     LabSocket(Lab lab) {
@@ -74,8 +77,8 @@ final class LabSocket extends ChannelInboundHandlerAdapter implements LabSession
         return !waiting.isEmpty();
     }
 
-    /// Returns when the system has accepted the message, so that the simulation is no faster than
-    /// the page reads.
+    /// Sends a message, and blocks until the operating system has accepted it. So the simulation
+    /// runs no faster than the page reads.
     @Override
     public void send(String json) throws InterruptedException {
         ChannelHandlerContext open = context;
@@ -108,7 +111,7 @@ final class LabSocket extends ChannelInboundHandlerAdapter implements LabSession
                 }
             }
             case PingWebSocketFrame ping -> {
-                // No pong for clients that do not read.
+                // Do not buffer pongs for a client that does not read them.
                 if (context.channel().isWritable()) {
                     context.writeAndFlush(new PongWebSocketFrame(ping.content().retain()));
                 }
@@ -119,7 +122,7 @@ final class LabSocket extends ChannelInboundHandlerAdapter implements LabSession
         }
     }
 
-    /// Runs on the event loop.
+    /// Closes the connection, with a close frame if it is writable. Must run on the event loop.
     private void close(ChannelHandlerContext context, WebSocketCloseStatus why) {
         if (isClosing) {
             return;

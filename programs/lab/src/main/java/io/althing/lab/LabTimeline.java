@@ -13,10 +13,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Runs a [LabCluster] in pieces, and reports its events in JSON. The size of the pieces does not
-/// affect the events.
+/// Runs a [LabCluster] in short slices of virtual time, called pieces, and reports the events of
+/// each piece as JSON. The size of the pieces does not affect the events.
 final class LabTimeline implements LabCluster.Observer {
-    /// Limits the time that other pages wait, and the work for a page that has disconnected.
+    /// The maximum virtual time of one piece. It limits how long other pages wait for their turn,
+    /// and how much work is wasted on a page that has disconnected.
     private static final int PIECE_MILLIS = 1_000;
 
     /// A piece ends early when it has this many events.
@@ -24,8 +25,9 @@ final class LabTimeline implements LabCluster.Observer {
 
     /// The events of one piece.
     ///
-    /// @param isReported whether the page needs it
-    /// @param isLast whether it completes the request
+    /// @param isReported whether to send the piece to the page; false while the simulation has not
+    ///     reached the requested start time
+    /// @param isLast whether the piece completes the request
     record Piece(String json, boolean isReported, boolean isLast) {}
 
     private final int number;
@@ -47,15 +49,17 @@ final class LabTimeline implements LabCluster.Observer {
         return number;
     }
 
-    /// @throws IllegalArgumentException if they are in the past, or too many
+    /// Schedules more moves.
+    ///
+    /// @throws IllegalArgumentException if a move lies in the past, or there are too many
     void add(List<LabScript.Move> moves) {
         labCluster.add(moves);
     }
 
-    /// Simulates the next piece. Call it until the piece is the last one.
+    /// Simulates the next piece. Call this repeatedly until [Piece#isLast] is true.
     ///
     /// @param untilMillis the last millisecond to simulate
-    /// @param isToChange whether to stop before that, as soon as a member changes
+    /// @param isToChange whether to stop early, as soon as the state of a member changes
     Piece next(int untilMillis, boolean isToChange) {
         int end = Math.min(untilMillis, labCluster.nowMillis() + PIECE_MILLIS - 1);
         while (labCluster.nowMillis() <= end && rows() < PIECE_ROWS_MAX && !(isToChange && hasChanged())) {
@@ -88,7 +92,7 @@ final class LabTimeline implements LabCluster.Observer {
         int atMillis = labCluster.nowMillis();
         labCluster.step();
         if (atMillis == fromMillis - 1) {
-            // From here on, only changes are reported.
+            // Reporting starts with the next step. Remember the current states, so that only changes are reported.
             for (int member = 1; member <= LabCluster.MEMBERS; member++) {
                 last.put(member, state(member));
             }

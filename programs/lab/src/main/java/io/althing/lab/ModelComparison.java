@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The response to [LabRequest.Compare]. A run is short and deterministic, so the page gets all of it at once, and asks
-/// again after each change.
+/// The response to [LabRequest.Compare], with one recording for each model. A run is short and
+/// deterministic, so the page gets the whole run at once, and requests a new run after each change.
 record ModelComparison(
         int timeline,
         List<StageRecording> recordings,

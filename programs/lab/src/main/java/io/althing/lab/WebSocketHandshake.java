@@ -11,13 +11,15 @@ import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 
-/// Netty's handshake of a WebSocket (RFC 6455), written from the middle of the pipeline. Netty's
-/// own writes from its end, where gRPC's transport holds the data back.
+/// Performs the server's WebSocket handshake (RFC 6455). Unlike Netty's own handshaker, it writes
+/// the response from the middle of the pipeline. A write from the end of the pipeline would be
+/// buffered by gRPC's transport.
 @SuppressWarnings("FutureReturnValueIgnored") // A write or a close fails only if the browser has gone.
 final class WebSocketHandshake extends WebSocketServerHandshaker13 {
     static final String VERSION = "13";
 
-    /// No compression: a small message could expand to a very large one.
+    /// The decoder's settings. Compression is off, because a small message could expand to a very
+    /// large one.
     private static final WebSocketDecoderConfig CONFIG = WebSocketDecoderConfig.newBuilder()
             .maxFramePayloadLength(Lab.MESSAGE_BYTES_MAX)
             .allowExtensions(false)
@@ -27,8 +29,11 @@ final class WebSocketHandshake extends WebSocketServerHandshaker13 {
         super("", null, CONFIG);
     }
 
+    /// Sends the handshake response, and replaces the HTTP handlers in the pipeline with WebSocket
+    /// handlers.
+    ///
     /// @throws io.netty.handler.codec.http.websocketx.WebSocketServerHandshakeException if the
-    ///     request is no valid WebSocket request; then nothing has been changed
+    ///     request is not a valid WebSocket request; the pipeline is then unchanged
     void accept(ChannelHandlerContext context, FullHttpRequest request) {
         FullHttpResponse response = newHandshakeResponse(request, EmptyHttpHeaders.INSTANCE);
         ChannelPipeline pipeline = context.pipeline();

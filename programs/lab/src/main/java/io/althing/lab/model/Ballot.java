@@ -4,7 +4,7 @@ package io.althing.lab.model;
 record Ballot(int round, int node) implements Comparable<Ballot> {
     static final Ballot NONE = new Ballot(0, 0);
 
-    /// Returns a ballot of a node that is higher than this one.
+    /// Returns a higher ballot than this one, for the node `proposer`.
     Ballot next(int proposer) {
         return new Ballot(round + 1, proposer);
     }

@@ -14,14 +14,19 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A transfer between two databases that must commit in both or in none, with three kinds of coordinator. The sources
-/// are Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems" (1987), sections 7.4
-/// and 7.5, and Gray and Lamport, "Consensus on Transaction Commit" (2006), section 4.2. The replicated coordinator is
-/// the simple design with which that section begins, not Paxos Commit, which replicates each vote.
+/// Models a transfer between two databases that must commit in both or in neither. There are three
+/// kinds of coordinator: two-phase commit, three-phase commit, and two-phase commit with a log that
+/// Raft replicates.
 ///
-/// In three-phase commit, a database decides alone after a timeout, as in `./althing sim commit`. The book's
-/// termination protocol elects a new coordinator instead, which also survives a crash between two `PreCommit`s. Its
-/// first version fails in a partition in the same way; its second needs a majority, and blocks without one.
+/// The sources are Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database
+/// Systems" (1987), sections 7.4 and 7.5, and Gray and Lamport, "Consensus on Transaction Commit"
+/// (2006), section 4.2. The replicated coordinator is the simple design with which that section
+/// begins. It is not Paxos Commit, which replicates each vote.
+///
+/// In this model of three-phase commit, a database decides alone after a timeout, as in `./althing
+/// sim commit`. The book's termination protocol elects a new coordinator instead, which also
+/// survives a crash between two `PreCommit`s. The first version of that protocol fails in a
+/// partition just as this model does. The second version needs a majority, and blocks without one.
 final class CommitModel implements StageModel {
     enum Kind {
         TWO_PHASE,
@@ -35,7 +40,7 @@ final class CommitModel implements StageModel {
     private static final int VOTE_TIMEOUT_MILLIS = 1_000;
     private static final int DATABASE_TIMEOUT_MILLIS = 2_000;
 
-    /// The states of a transfer, and the entries of the coordinator's log.
+    /// The states of a transfer. The coordinator also writes these states to its log.
     enum State {
         PREPARED,
         PRECOMMITTED,
@@ -59,7 +64,8 @@ final class CommitModel implements StageModel {
 
     record Abort(String transfer) implements StageMessage.Round {}
 
-    /// A vote or an acknowledgement.
+    /// A database's vote or acknowledgement: it reports the state that the transfer has reached
+    /// there.
     record Reached(String transfer, State state) implements StageMessage {}
 
     private static final class Disk {
@@ -77,7 +83,8 @@ final class CommitModel implements StageModel {
 
     private final Kind kind;
 
-    /// For the observer: how each transfer has ended first.
+    /// The first final state that any database reached for each transfer. Used only to check
+    /// atomicity.
     private final Map<String, State> outcomes = new HashMap<>();
 
     CommitModel(Kind kind) {
@@ -100,8 +107,9 @@ final class CommitModel implements StageModel {
         return DATABASES.contains(context.id()) ? new Database(context) : new Coordinator(context);
     }
 
-    /// Writes each step to its log before it tells the databases. The log is its own disk, or Raft: then the next
-    /// leader has it too, and continues.
+    /// The coordinator, which writes each step to its log before it notifies the databases. The log
+    /// is either on its own disk or replicated by Raft. With Raft, the next leader has the log too,
+    /// and continues the transfers.
     private final class Coordinator implements StageNode {
         private final NodeContext node;
         private final @Nullable RaftReplica replica;
@@ -146,7 +154,8 @@ final class CommitModel implements StageModel {
             }
         }
 
-        /// The first decision in the log is final.
+        /// Applies a state from the log to a transfer. Once the transfer is committed or aborted,
+        /// later entries are ignored.
         private void apply(String transfer, State state) {
             if (log.transfers.getOrDefault(transfer, State.PREPARED).isFinal()) {
                 return;
@@ -270,8 +279,10 @@ final class CommitModel implements StageModel {
             }
         }
 
-        /// After its vote, a database may not decide in two-phase commit. In three-phase commit it takes silence for
-        /// a crash, and commits if it knows that all have voted yes.
+        /// Starts a database's timeout for the coordinator's next message. In two-phase commit, a
+        /// database that has voted must not decide alone, so it stays blocked. In three-phase
+        /// commit it assumes a crash: it commits if it knows that all have voted yes, and aborts
+        /// otherwise.
         private void awaitNext(String transfer, State state) {
             if (state.isFinal()) {
                 return;

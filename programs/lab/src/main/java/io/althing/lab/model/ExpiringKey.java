@@ -15,7 +15,7 @@ final class ExpiringKey {
         this.node = node;
     }
 
-    /// Returns the owner, or an empty text if the lock is free.
+    /// Returns the owner of the lock, or an empty string if the lock is free.
     String owner() {
         return node.wallMillis() < expiresMillis ? owner : "";
     }
@@ -27,7 +27,8 @@ final class ExpiringKey {
     void set(String newOwner, int ttlMillis) {
         owner = newOwner;
         expiresMillis = node.wallMillis() + ttlMillis;
-        // A step at that time lets the page show the expiry.
+        // Schedule an empty task at the expiry, so that the node's view is refreshed and the page shows the lock as
+        // free.
         node.after(Math.max(ttlMillis, 0), () -> {});
     }
 

@@ -8,10 +8,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A lock in a replicated log, as Althing's are. A grant is an entry, and its position is the fencing token. The source
-/// is Burrows, "The Chubby lock service" (OSDI 2006), section 2.4, which calls the token a sequencer.
+/// Models a lock in a replicated log, like Althing's locks. Each grant is a log entry, and its
+/// position is the fencing token. The source is Burrows, "The Chubby lock service" (OSDI 2006),
+/// section 2.4, which calls the token a sequencer.
 ///
-/// A holder that has lost its lock may not know it. The storage refuses its token, so time does not matter for safety.
+/// A holder that has lost its lock may not know it. The storage refuses that holder's outdated
+/// token, so safety does not depend on clocks.
 final class FencedLockModel implements StageModel {
     static final String HAS_NO_TOKENS = "no-fencing-token";
 
@@ -36,7 +38,8 @@ final class FencedLockModel implements StageModel {
         return SERVERS.contains(context.id()) ? new Server(context) : counter.start(context);
     }
 
-    /// The entry `+A1` acquires the lock for an owner, and `-A1` releases it.
+    /// A lock server. In its log, the entry `+A1` acquires the lock for the owner `A1`, and `-A1`
+    /// releases it.
     private final class Server implements StageNode {
         private final NodeContext node;
         private final RaftReplica replica;

@@ -27,11 +27,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The production code of the agents' gossip on a thousand nodes. The sources are Das, Gupta and Motivala, "SWIM" (DSN
-/// 2002), sections 3 and 4, and Dadgar, Phillips and Currey, "Lifeguard" (2018), section IV.
+/// Runs the production code of the agents' gossip protocol on a thousand nodes. The sources are
+/// Das, Gupta and Motivala, "SWIM" (DSN 2002), sections 3 and 4, and Dadgar, Phillips and Currey,
+/// "Lifeguard" (2018), section IV.
 ///
-/// Moves concern the first five nodes. The grid shows what each node believes of the one that crashed, paused, started
-/// or left last. A write is the news that a node leaves.
+/// Moves can affect only the first five nodes. The move `WRITE` makes a node leave. The page's grid
+/// shows what each node believes about the node that most recently crashed, paused, started or
+/// left.
 final class GossipModel implements StageModel {
     private static final int AGENTS = 1_000;
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -62,7 +64,7 @@ final class GossipModel implements StageModel {
             .map(name -> new Agent(name, name, 0, AgentStatus.ALIVE))
             .toList());
 
-    // For the observer.
+    // These fields serve only the display and the checks of invariants. The nodes do not decide by them.
     private final Map<Integer, Gossip> agents = new TreeMap<>();
     private final Set<String> disturbed = new HashSet<>();
     private final Map<Agent, Set<Integer>> believers = new HashMap<>();
@@ -108,8 +110,9 @@ final class GossipModel implements StageModel {
                 .toLowerCase(Locale.ROOT);
     }
 
-    /// Reports when the first, half and all of the nodes know some news. A node without a fault must not be declared
-    /// failed, even if its link to another one is cut.
+    /// Records that a node has learned an agent's new status. Adds a note when the first node, half
+    /// of the nodes, and all but ten know it. Reports a violation if a healthy node is declared
+    /// failed; a cut link to another node is no reason for that.
     private void observe(NodeContext node, Agent news) {
         Set<Integer> knowing = believers.computeIfAbsent(news, _ -> new HashSet<>());
         int count = knowing.add(node.id()) ? knowing.size() : 0;

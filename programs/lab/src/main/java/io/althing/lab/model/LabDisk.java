@@ -15,7 +15,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The durable state of a member; it survives a crash.
+/// The simulated disk of a Raft member. It holds the log and the hard state, and survives a
+/// simulated crash.
 public final class LabDisk {
     private final Configuration founders;
     private final List<LogEntry> log = new ArrayList<>();
@@ -26,10 +27,12 @@ public final class LabDisk {
         this.founders = founders;
     }
 
-    /// Executes an effect of Raft as far as it concerns the disk and the network.
+    /// Executes the disk and network work that an effect of Raft requests.
     ///
-    /// @param inputs takes what Raft must be told next
-    /// @param observer gets each effect, to apply what is committed
+    /// @param inputs receives the inputs that Raft must get next, such as the confirmation of a
+    ///     write
+    /// @param network receives the messages to send
+    /// @param observer is called with every effect, so that it can apply committed entries
     public void execute(
             RaftEffect effect,
             Deque<RaftInput> inputs,

@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// What all models of locks share: two clients that add 1 to a counter under a lock, and the storage of that counter.
-/// The setting is that of Kleppmann, "How to do distributed locking" (2016).
+/// The part that all lock models share: two clients that add 1 to a counter while they hold a lock,
+/// and the storage node that keeps the counter. The setting is that of Kleppmann, "How to do
+/// distributed locking" (2016).
 final class LockedCounter {
     static final List<Integer> CLIENTS = List.of(6, 7);
     static final int STORAGE = 8;
@@ -25,10 +26,12 @@ final class LockedCounter {
     private static final int WORK_MILLIS = 2_000;
     private static final int ATTEMPTS_MAX = 6;
 
-    /// `SET lock owner NX PX ttl`.
+    /// Requests the lock, like the Redis command `SET lock owner NX PX ttl`.
     record Acquire(String owner) implements StageMessage.Round {}
 
-    /// @param token grows with each holder; 0 if the lock has no tokens
+    /// Tells a client that a server has granted it the lock.
+    ///
+    /// @param token the fencing token, which grows with each holder; 0 if the lock has no tokens
     record Granted(String owner, int token) implements StageMessage {}
 
     record Busy(String owner) implements StageMessage {}
@@ -36,7 +39,7 @@ final class LockedCounter {
     /// Deletes the lock if it still has this owner.
     record Release(String owner) implements StageMessage {}
 
-    /// Names the server that clients must ask.
+    /// Announces which server is the primary, to which clients must send their requests.
     record Primary(int node) implements StageMessage.Background {}
 
     record Load(String owner, int token) implements StageMessage {}
@@ -47,7 +50,7 @@ final class LockedCounter {
 
     record Outcome(String owner, boolean isStored) implements StageMessage {}
 
-    /// Chooses the servers of which a majority must grant the lock.
+    /// Chooses the servers that a client asks for the lock. A majority of them must grant it.
     interface Servers {
         List<Integer> of(int attempt, int primary);
     }
@@ -57,7 +60,8 @@ final class LockedCounter {
         int token;
     }
 
-    /// Counts a client's attempts, so that no two have the same owner.
+    /// Counts a client's attempts on its disk, so that each attempt has a unique owner name even
+    /// after a crash.
     private static final class Attempts {
         int count;
     }
@@ -65,10 +69,12 @@ final class LockedCounter {
     private final Servers servers;
     private final boolean promisesOneHolder;
 
-    /// For the observer: until when each client may count on its lock.
+    /// For each client that holds the lock, the time until which it considers the lock valid. Used
+    /// only to detect two holders.
     private final Map<Integer, Integer> heldUntil = new HashMap<>();
 
-    /// @param promisesOneHolder whether it is an invariant that the holders' times do not overlap
+    /// @param promisesOneHolder whether to report a violation if two clients hold the lock at the
+    ///     same time
     LockedCounter(Servers servers, boolean promisesOneHolder) {
         this.servers = servers;
         this.promisesOneHolder = promisesOneHolder;
@@ -153,7 +159,8 @@ final class LockedCounter {
             }
         }
 
-        /// The lock is valid for its TTL from before the first request, not from the last answer.
+        /// Counts a server's grant. With a majority, the client holds the lock and loads the
+        /// counter. The lock's TTL counts from the time of the request, not from the last answer.
         private void onGranted(int from, int granted) {
             int validUntil = askedMillis + TTL_MILLIS;
             if (grants.add(from) && grants.size() == asked.size() / 2 + 1 && node.nowMillis() < validUntil) {
@@ -191,7 +198,8 @@ final class LockedCounter {
         }
     }
 
-    /// Refuses a token that is lower than one it has seen, in reads too. Without tokens, all are 0.
+    /// The node that stores the counter. It refuses reads and writes whose fencing token is lower
+    /// than one it has seen. If the lock has no tokens, all tokens are 0, and nothing is refused.
     private record Storage(NodeContext node, Counter counter) implements StageNode {
         @Override
         public void receive(int from, StageMessage message) {

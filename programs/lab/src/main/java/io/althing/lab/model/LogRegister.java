@@ -6,7 +6,8 @@ import io.althing.lab.stage.StageRequest;
 import java.util.HashMap;
 import java.util.Map;
 
-/// One value behind a replicated log, as one node applies it. Reads go through the log too, so they are linearizable.
+/// The state machine of one node in the models with a replicated log: a register that holds a
+/// single value. Reads go through the log too, so they are linearizable.
 final class LogRegister {
     static final StageModel.Layout LAYOUT =
             new StageModel.Layout(StageModel.SERVERS, StageModel.SERVERS, "write", StageModel.SERVERS, 3_000);
@@ -25,7 +26,8 @@ final class LogRegister {
         this.agreement = agreement;
     }
 
-    /// Returns the entry that answers a request once it is applied here.
+    /// Returns the log entry to propose for a request. The request is answered when this node
+    /// applies the entry.
     String entryFor(StageRequest request) {
         waiting.put(request.name(), request);
         return request.name();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// The models that a page can choose.
+/// The protocol models that a user can choose in the Lab, each with its options.
 public enum ModelKind {
     RAFT(_ -> new RaftModel()),
     PAXOS(
@@ -32,9 +32,10 @@ public enum ModelKind {
     REPLICATED_COMMIT(_ -> new CommitModel(CommitModel.Kind.REPLICATED)),
     GOSSIP(_ -> new GossipModel());
 
-    /// A number to choose; a switch if it is 0 or 1.
+    /// A numeric setting of a model. With the range 0 to 1, it is an on/off switch.
     ///
-    /// @param isWrong whether it turns on a deliberate mistake
+    /// @param usual the default value
+    /// @param isWrong whether the option turns on a deliberate bug in the protocol
     public record Option(String name, int min, int max, int usual, boolean isWrong) {
         static Option wrong(String name) {
             return new Option(name, 0, 1, 0, true);
@@ -52,7 +53,7 @@ public enum ModelKind {
         this.options = List.of(options);
     }
 
-    /// Returns the name in addresses, such as `multi-paxos`.
+    /// Returns the model's name as it appears in URLs and requests, such as `multi-paxos`.
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -61,9 +62,10 @@ public enum ModelKind {
         return options;
     }
 
-    /// Returns a model for one run.
+    /// Creates a model for one run.
     ///
-    /// @param choice a name with the options that differ from the usual, such as `quorum,r:1,w:1`
+    /// @param choice the model's name, followed by the options that differ from their defaults,
+    ///     such as `quorum,r:1,w:1`
     /// @throws IllegalArgumentException for an unknown name, and for a value out of bounds
     public static StageModel create(String choice) {
         List<String> words = List.of(choice.split(",", -1));

@@ -13,10 +13,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Multi-Paxos: one instance of Paxos for each position of a log. A leader runs phase 1 once for all positions, and
-/// then needs only phase 2. The source is Lamport, "Paxos Made Simple" (2001), section 3.
+/// Models Multi-Paxos: one instance of Paxos for each position of a log. A leader runs phase 1 once
+/// for all positions, and then needs only phase 2. The source is Lamport, "Paxos Made Simple"
+/// (2001), section 3.
 ///
-/// Unlike in Raft, a node with any log can lead: phase 1 tells it what it lacks. Positions are chosen in any order.
+/// Unlike in Raft, a node with an outdated log can become leader, because it learns the missing
+/// entries in phase 1. Positions can be chosen in any order.
 final class MultiPaxosModel implements StageModel {
     private static final int HEARTBEAT_MILLIS = 150;
     private static final int ELECTION_MILLIS = 1_000;
@@ -42,7 +44,8 @@ final class MultiPaxosModel implements StageModel {
 
     record Heartbeat(Ballot ballot) implements StageMessage.Background {}
 
-    /// Tells the leader which chosen values the sender lacks.
+    /// Tells the leader how many positions the sender has applied, so that the leader can send the
+    /// missing values.
     record Learned(int count) implements StageMessage.Background {}
 
     private static final class Disk {
@@ -50,7 +53,8 @@ final class MultiPaxosModel implements StageModel {
         Ballot promised = Ballot.NONE;
     }
 
-    /// Phase 2 of one position.
+    /// The leader's state in phase 2 for one position: its proposal, and the acceptors that have
+    /// accepted it.
     private record Vote(PaxosModel.Proposal proposal, Set<Integer> acceptors, int sentMillis) {}
 
     private final ModelOptions options;
@@ -78,14 +82,16 @@ final class MultiPaxosModel implements StageModel {
         private final Map<Integer, Promise> promises = new TreeMap<>();
         private final Map<Integer, Vote> votes = new TreeMap<>();
 
-        /// The ballot with which this node leads or tries to.
+        /// The ballot with which this node leads or tries to become leader; null if it does
+        /// neither.
         private @Nullable Ballot own;
 
         private int firstSlot;
         private int nextSlot;
         private int electionMillis;
 
-        /// What was chosen a heartbeat ago: newer values are still on their way.
+        /// The number of positions that this node had applied at its last heartbeat. Only those are
+        /// sent again to followers, because newer values may still be in transit.
         private int announced;
 
         Server(NodeContext node) {
@@ -148,7 +154,8 @@ final class MultiPaxosModel implements StageModel {
 
         // The leader.
 
-        /// One message begins phase 1 of all positions whose value this node has not learned.
+        /// Starts phase 1 with a new ballot. One message covers all positions that this node has
+        /// not applied.
         private void prepare() {
             Ballot ballot = disk.promised.next(node.id());
             follow(ballot);
@@ -159,7 +166,8 @@ final class MultiPaxosModel implements StageModel {
             node.send(SERVERS, new Prepare(ballot, firstSlot));
         }
 
-        /// The new leader proposes again what may have been chosen, and fills the gaps with entries without effect.
+        /// Counts a promise. With a majority, this node is the leader: it proposes again every
+        /// value that may have been chosen, and fills the gaps with no-op entries.
         private void onPromise(int from, Promise promise) {
             if (!promise.ballot.equals(own) || isLeader()) {
                 return;
@@ -199,7 +207,8 @@ final class MultiPaxosModel implements StageModel {
 
         // The acceptor.
 
-        /// Promises a ballot, and returns false if a higher one is promised already.
+        /// Promises a ballot. Returns false, and changes nothing, if this node has already promised
+        /// a higher one.
         private boolean follow(Ballot ballot) {
             if (ballot.isBelow(disk.promised)) {
                 return false;

@@ -33,23 +33,23 @@ final class PaxosModel implements StageModel {
         }
     }
 
-    /// Phase 1a.
+    /// Phase 1a: a proposer asks the acceptors to promise a ballot.
     record Prepare(Ballot ballot) implements StageMessage.Round {}
 
-    /// Phase 1b.
+    /// Phase 1b: an acceptor promises a ballot, and reports the last proposal that it has accepted.
     record Promise(Ballot ballot, Proposal accepted) implements StageMessage {}
 
-    /// Phase 2a.
+    /// Phase 2a: a proposer asks the acceptors to accept a value.
     record Accept(Proposal proposal) implements StageMessage.Round {}
 
-    /// Phase 2b.
+    /// Phase 2b: an acceptor confirms that it has accepted a proposal.
     record Accepted(Proposal proposal) implements StageMessage {}
 
     record Reject(Ballot promised) implements StageMessage {}
 
     record Chosen(String value) implements StageMessage {}
 
-    /// What section 2.5 puts on stable storage.
+    /// The state that a node must keep on stable storage (section 2.5 of the paper).
     private static final class Disk {
         Ballot promised = Ballot.NONE;
         Proposal accepted = Proposal.NONE;
@@ -110,7 +110,8 @@ final class PaxosModel implements StageModel {
             }
         }
 
-        // The proposer (section 2.2). The random pause keeps two proposers from outbidding each other for ever (2.4).
+        // The proposer (section 2.2). A random delay before each retry keeps two proposers from outbidding each
+        // other for ever (section 2.4).
 
         private void prepare() {
             if (!waiting.isEmpty()) {
@@ -122,7 +123,9 @@ final class PaxosModel implements StageModel {
             }
         }
 
-        /// P2c: if an acceptor of the majority has accepted a value, that value may be chosen, and must be kept.
+        /// Counts a promise, and starts phase 2 once a majority has promised. If those acceptors
+        /// have accepted values, the proposer must adopt the one with the highest ballot, because
+        /// it may already be chosen (the paper's rule P2c).
         private void onPromise(int from, Promise promise) {
             if (waiting.isEmpty() || !promise.ballot.equals(disk.tried)) {
                 return;
@@ -152,7 +155,7 @@ final class PaxosModel implements StageModel {
             }
         }
 
-        /// P1a: an acceptor accepts a proposal unless it has promised a higher number.
+        /// Accepts a proposal unless this node has promised a higher ballot (the paper's rule P1a).
         private void onAccept(int from, Proposal proposal) {
             if (proposal.ballot.isBelow(disk.promised) && !options.isOn(IGNORES_PROMISE)) {
                 node.note("paxos.rejects", proposal.ballot, disk.promised);

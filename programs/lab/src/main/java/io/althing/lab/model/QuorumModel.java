@@ -12,16 +12,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Replication without a leader: any node sends a request to N replicas, and answers after R of them for a read, or W
-/// for a write. The source is DeCandia et al., "Dynamo" (SOSP 2007), sections 4.5 and 5. As in Cassandra, the write
-/// with the latest time wins; there are no vector clocks and no hinted handoff.
+/// Models replication without a leader. Any node sends a request to N replicas. It answers a read
+/// after R replies, and a write after W replies. The source is DeCandia et al., "Dynamo" (SOSP
+/// 2007), sections 4.5 and 5. As in Cassandra, the write with the latest timestamp wins; there are
+/// no vector clocks and no hinted handoff.
 final class QuorumModel implements StageModel {
     static final String REPLICAS = "n";
     static final String READ_QUORUM = "r";
     static final String WRITE_QUORUM = "w";
     static final String REPAIRS = "read-repair";
 
-    /// A value, with the wall clock and the id of the node that coordinated its write.
+    /// A value, with the wall-clock time and the id of the node that coordinated its write.
     record Version(int millis, int node, String value) {
         static final Version NONE = new Version(-1, 0, StageRequest.NO_VALUE);
         static final Comparator<Version> ORDER = Comparator.comparingInt(Version::millis)
@@ -48,7 +49,7 @@ final class QuorumModel implements StageModel {
         Version version = Version.NONE;
     }
 
-    /// A request with the answers of replicas so far.
+    /// A request that this node coordinates, with the answers that replicas have sent so far.
     private record Coordination(StageRequest request, Map<Integer, Version> answers) {}
 
     private final ModelOptions options;
@@ -111,15 +112,18 @@ final class QuorumModel implements StageModel {
             }
         }
 
-        /// A replica keeps the latest version. It acknowledges an older one too, and nothing takes back a write that
-        /// has missed its quorum.
+        /// Stores a version if it is newer than the replica's own, and returns whether it was. The
+        /// replica acknowledges an older version too. A write that misses its quorum is never
+        /// rolled back.
         private boolean store(Version version) {
             boolean isNewer = Version.ORDER.compare(version, disk.version) > 0;
             disk.version = isNewer ? version : disk.version;
             return isNewer;
         }
 
-        /// With R + W > N, any R replicas include one of the W that have the last acknowledged write.
+        /// Counts a replica's answer, completes the request at its quorum, and repairs outdated
+        /// replicas if read repair is on. With R + W > N, any R replicas include one that has the
+        /// last acknowledged write.
         private void onAnswer(int from, String name, Version version) {
             Coordination open = requests.get(name);
             if (open == null) {

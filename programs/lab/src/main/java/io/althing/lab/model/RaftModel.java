@@ -6,8 +6,9 @@ import io.althing.lab.stage.StageModel;
 import io.althing.lab.stage.StageNode;
 import io.althing.lab.stage.StageRequest;
 
-/// Althing's own Raft behind the same register as the other logs, for comparisons. The source is Ongaro and Ousterhout,
-/// "In Search of an Understandable Consensus Algorithm" (2014), section 5.
+/// Runs Althing's production Raft code with the same [LogRegister] as the models of Multi-Paxos and
+/// Zab, so that users can compare them. The source is Ongaro and Ousterhout, "In Search of an
+/// Understandable Consensus Algorithm" (2014), section 5.
 final class RaftModel implements StageModel {
     private final Agreement agreement = new Agreement();
 

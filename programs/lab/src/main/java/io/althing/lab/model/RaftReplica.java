@@ -19,7 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The production code of Raft as one node of a stage, with a log of texts.
+/// Adapts the production Raft code to run as one node of a model. The log entries are strings.
 public final class RaftReplica {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long ELECTION_NANOS = 1_000 * NANOS_PER_MILLI;
@@ -49,10 +49,12 @@ public final class RaftReplica {
     private final Consumer<String> stateMachine;
     private long proposals;
 
-    /// The length of the log before this step. An append of those entries, to a follower that is late, is no new round.
+    /// The length of the log before the current step. Sending these older entries to a lagging
+    /// follower is not counted as a new round of messages.
     private int earlierEntries;
 
-    /// @param stateMachine gets each committed entry, after a restart from the first one on
+    /// @param stateMachine is called with each committed entry; after a restart it gets all entries
+    ///     again
     RaftReplica(NodeContext node, List<Integer> members, Consumer<String> stateMachine) {
         this.node = node;
         this.stateMachine = stateMachine;
@@ -69,7 +71,7 @@ public final class RaftReplica {
         });
     }
 
-    /// Returns the timeouts of all Raft nodes in the lab.
+    /// Returns the Raft options, with the timeouts that all nodes in the lab use.
     ///
     /// @param isFreshStart lets the node begin an election early
     public static RaftOptions optionsOf(boolean isFreshStart) {
@@ -93,7 +95,8 @@ public final class RaftReplica {
         return raft.status().role() == RaftRole.LEADER;
     }
 
-    /// Sends an entry to the leader that this node knows. It may be lost.
+    /// Sends an entry to the leader. The entry may be lost, for example if this node knows no
+    /// leader.
     void submit(String entry) {
         MemberId leader = raft.status().leader();
         if (leader != null) {
@@ -101,7 +104,7 @@ public final class RaftReplica {
         }
     }
 
-    /// Handles a message of Raft, and returns false for any other.
+    /// Handles a Raft message or a forwarded entry. Returns false for any other message.
     boolean receive(int from, StageMessage message) {
         if (message instanceof Envelope envelope) {
             step(new RaftInput.Received(new MemberId(from), envelope.message()));
@@ -149,7 +152,9 @@ public final class RaftReplica {
                 : LogRegister.NO_OP;
     }
 
-    /// @param state what the state machine adds
+    /// Returns what the page shows of this node.
+    ///
+    /// @param state a description of the state machine, shown after the term; may be empty
     StageNode.View view(String state) {
         Raft.RaftStatus status = raft.status();
         return new StageNode.View(

@@ -8,9 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A lock on one Redis server with a replica. The primary answers before the replica has the write, so a failover can
-/// lose the lock. The source is Redis' page "Distributed Locks with Redis", section "Why Failover-based Implementations
-/// Are Not Enough". One node stands for the majority of Sentinels.
+/// Models a lock on one Redis server with a replica. The primary answers before the replica has the
+/// write, so a failover can lose the lock. The source is Redis' page "Distributed Locks with
+/// Redis", section "Why Failover-based Implementations Are Not Enough". A single node plays the
+/// role of the majority of Sentinels.
 final class RedisReplicaModel implements StageModel {
     private static final List<Integer> REDIS = List.of(1, 2);
     private static final int SENTINEL = 3;

@@ -5,11 +5,12 @@ import io.althing.lab.stage.StageMessage;
 import io.althing.lab.stage.StageModel;
 import io.althing.lab.stage.StageNode;
 
-/// Redlock: a client holds the lock when three of five independent Redis servers have granted it. The source is Redis'
-/// page "Distributed Locks with Redis", sections "The Redlock Algorithm" and "Performance, Crash Recovery and fsync".
+/// Models Redlock: a client holds the lock when three of five independent Redis servers have
+/// granted it. The source is Redis' page "Distributed Locks with Redis", sections "The Redlock
+/// Algorithm" and "Performance, Crash Recovery and fsync".
 ///
-/// It is safe only while no clock jumps, no holder pauses, and a server that has lost its memory stays away until the
-/// locks that it may have granted have expired.
+/// Redlock is safe only if no clock jumps and no holder pauses. In addition, a server that has lost
+/// its memory must wait until all locks that it may have granted have expired.
 final class RedlockModel implements StageModel {
     static final String RESTARTS_AT_ONCE = "restart-without-delay";
 

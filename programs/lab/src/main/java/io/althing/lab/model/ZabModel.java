@@ -19,11 +19,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// ZooKeeper's atomic broadcast. The source is Junqueira, Reed and Serafini, "Zab: High-performance broadcast for
-/// primary-backup systems" (DSN 2011), section IV. Steps have the paper's numbers.
+/// Models Zab, ZooKeeper's atomic broadcast. The source is Junqueira, Reed and Serafini, "Zab:
+/// High-performance broadcast for primary-backup systems" (DSN 2011), section IV. The comments use
+/// the paper's step numbers, where `l` is the leader and `f` a follower.
 ///
-/// The election only names a prospective leader; safety comes from the three phases. As in ZooKeeper, it prefers the
-/// newest history. A tie goes to the lowest id here, and to the highest there.
+/// The election only names a prospective leader; safety comes from the three phases that follow. As
+/// in ZooKeeper, the election prefers the node with the newest history. On a tie this model prefers
+/// the lowest id, whereas ZooKeeper prefers the highest.
 final class ZabModel implements StageModel {
     static final String IGNORES_EPOCH = "old-epoch-not-fenced";
 
@@ -39,7 +41,7 @@ final class ZabModel implements StageModel {
         }
     }
 
-    /// A history, with the epoch of the last leader that has synchronised it.
+    /// A node's log of changes, with the epoch of the last leader that synchronised it.
     record History(int epoch, List<Change> changes) {
         static final Comparator<History> NEWNESS =
                 Comparator.comparingInt(History::epoch).thenComparingInt(history -> history.changes.size());
@@ -58,14 +60,17 @@ final class ZabModel implements StageModel {
 
     record NewEpoch(int epoch) implements StageMessage.Round {}
 
-    /// @param isPromise false if the sender had acknowledged this epoch before, possibly to another leader
+    /// A follower's acknowledgement of a new epoch, with its history.
+    ///
+    /// @param isPromise false if the sender had acknowledged this epoch before, possibly to another
+    ///     leader
     record AckEpoch(int epoch, History history, boolean isPromise) implements StageMessage {}
 
     record NewLeader(int epoch, History history) implements StageMessage.Round {}
 
     record Propose(int position, Change change) implements StageMessage.Round {}
 
-    /// Acknowledges a new leader's history or a proposal, and all before it.
+    /// Acknowledges a new leader's history or a proposal. It covers all changes up to `position`.
     record Ack(int epoch, int position) implements StageMessage {}
 
     record Commit(int epoch, int position) implements StageMessage {}
@@ -84,10 +89,10 @@ final class ZabModel implements StageModel {
     }
 
     private static final class Disk {
-        /// `f.p` of the paper: the last new epoch that this node has acknowledged.
+        /// The last new epoch that this node has acknowledged (`f.p` in the paper).
         int promisedEpoch;
 
-        /// `f.a` and `h` of the paper.
+        /// The node's history with its epoch (`h` and `f.a` in the paper).
         History history = new History(0, List.of());
     }
 
@@ -108,7 +113,8 @@ final class ZabModel implements StageModel {
         return new Server(context);
     }
 
-    /// The leader of one epoch. Its own node follows it like the others.
+    /// The leader's state for one epoch. The node that runs the leader also acts as one of its
+    /// followers.
     private static final class Leader {
         private final NodeContext node;
         private final Map<Integer, Integer> epochs = new TreeMap<>();
@@ -138,7 +144,8 @@ final class ZabModel implements StageModel {
                     : startMillis > since;
         }
 
-        /// Step l.1.1: the new epoch is later than any that a quorum has acknowledged.
+        /// Collects the followers' epochs. With a quorum, proposes a new epoch that is later than
+        /// all of them (step l.1.1).
         void onCurrentEpoch(int from, int promised) {
             epochs.put(from, promised);
             if (epoch > 0) {
@@ -149,7 +156,9 @@ final class ZabModel implements StageModel {
             }
         }
 
-        /// Steps l.1.2 and l.2.1: the newest history of a quorum has all that was committed. Step l.3.3 for latecomers.
+        /// Collects the followers' histories. With a quorum, adopts the newest one, which contains
+        /// every committed change, and sends it to the followers (steps l.1.2 and l.2.1). A
+        /// follower that joins later gets the current history (step l.3.3).
         void onAckEpoch(int from, AckEpoch ack) {
             if (ack.epoch != epoch) {
                 return;
@@ -167,7 +176,7 @@ final class ZabModel implements StageModel {
             }
         }
 
-        /// Step l.3.1.
+        /// Appends a change and proposes it to the followers (step l.3.1).
         void propose(String value) {
             if (phase == Phase.BROADCAST) {
                 changes.add(new Change(epoch, ++counter, value));
@@ -175,7 +184,8 @@ final class ZabModel implements StageModel {
             }
         }
 
-        /// Steps l.2.2 and l.3.2: what a quorum has acknowledged is committed.
+        /// Counts an acknowledgement, and commits all changes that a quorum has acknowledged (steps
+        /// l.2.2 and l.3.2).
         void onAck(int from, int ackEpoch, int position) {
             if (ackEpoch != epoch || phase == Phase.DISCOVERY) {
                 return;
@@ -269,7 +279,9 @@ final class ZabModel implements StageModel {
             candidates.clear();
         }
 
-        /// The best of a quorum of looking nodes leads, and tells those that look.
+        /// Runs one round of the election. This node becomes the prospective leader if a quorum is
+        /// looking for one and its own history is the best among them. Otherwise it announces its
+        /// history again.
         private void elect() {
             boolean isBest = candidates.entrySet().stream().allMatch(other -> {
                 int order = History.NEWNESS.compare(disk.history, other.getValue());
@@ -299,7 +311,8 @@ final class ZabModel implements StageModel {
 
         // Phase 1, discovery.
 
-        /// Step f.1.1.
+        /// Starts to follow a prospective leader, and sends it the last epoch that this node has
+        /// acknowledged (step f.1.1).
         private void join(int prospective) {
             if (phase == Phase.ELECTION && (prospective != node.id() || leader != null)) {
                 phase = Phase.DISCOVERY;
@@ -309,7 +322,8 @@ final class ZabModel implements StageModel {
             }
         }
 
-        /// Step f.1.2: from here on, the follower refuses leaders of earlier epochs.
+        /// Acknowledges the leader's new epoch. From now on, this follower refuses leaders of
+        /// earlier epochs (step f.1.2).
         private void onNewEpoch(int from, int epoch) {
             if (from == leaderId && phase == Phase.DISCOVERY && epoch >= disk.promisedEpoch) {
                 node.send(from, new AckEpoch(epoch, disk.history, epoch > disk.promisedEpoch));
@@ -320,7 +334,7 @@ final class ZabModel implements StageModel {
 
         // Phase 2, synchronisation.
 
-        /// Step f.2.1: the leader's history replaces the follower's.
+        /// Replaces this follower's history with the leader's (step f.2.1).
         private void onNewLeader(int from, NewLeader proposal) {
             if (from == leaderId && phase == Phase.SYNCHRONISATION && proposal.epoch == disk.promisedEpoch) {
                 disk.history.changes.stream()
@@ -338,7 +352,8 @@ final class ZabModel implements StageModel {
             return from == leaderId && phase == Phase.BROADCAST && epoch == disk.promisedEpoch;
         }
 
-        /// Step f.3.1. A gap means that the connection has lost a message, so the follower begins anew.
+        /// Appends and acknowledges a proposal (step f.3.1). A gap in the positions means that a
+        /// message was lost, so the follower returns to the election.
         private void onPropose(int from, Propose proposal) {
             int epoch = proposal.change.epoch;
             if (epoch < disk.promisedEpoch && !options.isOn(IGNORES_EPOCH)) {
@@ -355,7 +370,7 @@ final class ZabModel implements StageModel {
             }
         }
 
-        /// Steps f.2.2 and f.3.2: changes are delivered in the order of their zxids.
+        /// Applies the committed changes in the order of their zxids (steps f.2.2 and f.3.2).
         private void onCommit(int from, int epoch, int position) {
             while (isFromLeader(from, epoch) && register.applied() < Math.min(position, disk.history.changes.size())) {
                 register.apply(disk.history.changes.get(register.applied()).value);

@@ -1,4 +1,5 @@
-/// Small models of protocols, for reading and for the stage. Raft and gossip are the production code.
+/// Small models of distributed protocols, which the Lab runs on a `Stage`. They are written for
+/// teaching. The models of Raft and gossip wrap the production code.
 @NullMarked
 package io.althing.lab.model;
 

@@ -15,17 +15,18 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// All that a page can choose.
+/// Everything that the Lab's page offers the user: models, scenarios and display texts.
 ///
-/// @param models the options of each model
-/// @param moves those of each scenario
-/// @param texts by name and language
+/// @param models the options of each model, by the model's name
+/// @param moves the moves of each scenario, by the scenario's name
+/// @param texts the display texts, by name and language
 public record LabCatalog(
         Map<String, List<ModelKind.Option>> models,
         List<LabScenario> scenarios,
         Map<String, List<StageMove>> moves,
         Map<String, Map<String, String>> texts) {
-    /// Reads it anew, so that a member keeps nothing of it.
+    /// Loads the catalog from the resources. It is not cached, so it takes no memory while the Lab
+    /// is unused.
     public static LabCatalog load() {
         Map<String, List<ModelKind.Option>> models = new LinkedHashMap<>();
         Stream.of(ModelKind.values()).forEach(kind -> models.put(kind.word(), kind.options()));

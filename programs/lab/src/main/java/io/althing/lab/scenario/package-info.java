@@ -1,4 +1,4 @@
-/// The prepared runs of the lab, and its texts in English and Chinese.
+/// The Lab's prepared example scenarios, and its texts in English and Chinese.
 @NullMarked
 package io.althing.lab.scenario;
 

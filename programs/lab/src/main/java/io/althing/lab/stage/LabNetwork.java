@@ -9,15 +9,16 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A simulated network: ordered connections, which can be cut or slowed in each direction.
+/// A simulated network with random delays. Each link delivers its messages in order, and can be cut
+/// or slowed in each direction separately.
 public final class LabNetwork<M> {
     private static final int DELAY_MILLIS_MIN = 30;
     private static final int DELAY_MILLIS_SPREAD = 40;
     private static final int SLOWNESS = 8;
 
-    /// A message in transit.
+    /// A message with the virtual times at which it is sent and arrives.
     ///
-    /// @param isLost whether it is lost on the way
+    /// @param isLost whether the link was cut when the message was sent
     public record SentMessage<M>(
             long number, int from, int to, M message, int sentMillis, int arrivesMillis, boolean isLost) {}
 
@@ -27,7 +28,8 @@ public final class LabNetwork<M> {
     private final Set<Link> cut = new HashSet<>();
     private final Set<Link> slow = new HashSet<>();
 
-    /// The arrival of the last message on each link that has some in transit.
+    /// For each link with messages in transit, the arrival time of the last one. Later messages
+    /// must not arrive earlier.
     private final Map<Link, Integer> latest = new HashMap<>();
 
     private final PriorityQueue<SentMessage<M>> inTransit = new PriorityQueue<>(

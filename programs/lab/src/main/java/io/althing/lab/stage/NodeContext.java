@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The machine of one node: its network, clock and disk.
+/// The simulated machine of one node. It gives the node's process access to the network, the
+/// clocks, timers and a disk, and outlives crashes of that process.
 public final class NodeContext {
     final Deque<Runnable> deferred = new ArrayDeque<>();
 
@@ -17,7 +18,8 @@ public final class NodeContext {
     boolean isPaused;
     int clockErrorMillis;
 
-    /// Counts the starts, so that a crash ends the timers.
+    /// The number of times that the node was started. Timers compare it, so that those from before
+    /// a restart do not fire.
     int starts;
 
     private final Stage stage;
@@ -53,7 +55,8 @@ public final class NodeContext {
         return nowMillis() + clockErrorMillis;
     }
 
-    /// Returns the object whose changes are on the disk at once, and survive a crash.
+    /// Returns the node's simulated disk, which `empty` creates on the first call. Changes to the
+    /// returned object are durable at once, and survive a crash.
     public <D> D disk(Class<D> type, Supplier<D> empty) {
         if (disk == null) {
             disk = empty.get();
@@ -69,7 +72,7 @@ public final class NodeContext {
         to.forEach(each -> send(each, message));
     }
 
-    /// Runs a task later, unless the node crashes before.
+    /// Runs a task after a delay, unless the node crashes first.
     public void after(int millis, Runnable task) {
         int current = starts;
         stage.after(millis, () -> {
@@ -89,14 +92,18 @@ public final class NodeContext {
         after(millis, () -> repeat(millis, task));
     }
 
-    /// Answers a client, if it still waits.
+    /// Answers a client's request. Has no effect if the request has timed out or was already
+    /// answered.
     ///
     /// @param result the value that a read has found, or the outcome of a write
     public void complete(StageRequest request, String result) {
         stage.complete(request, result);
     }
 
-    /// Adds a line to the events of the page.
+    /// Adds a line to the list of events that the page shows.
+    ///
+    /// @param text the name of a display text
+    /// @param values the values for its placeholders
     public void note(String text, Object... values) {
         stage.note(id, text, values);
     }

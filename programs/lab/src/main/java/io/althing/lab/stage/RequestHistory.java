@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/// Checks the results of reads against the writes and reads before them, as a linearizable register would answer.
+/// Records the clients' requests in a run, and checks each read against the earlier writes and
+/// reads. It reports results that a linearizable register could not return.
 final class RequestHistory {
     private static final int NEVER = Integer.MAX_VALUE;
 
@@ -24,18 +25,19 @@ final class RequestHistory {
         return new StageRequest(name, node);
     }
 
-    /// Returns whether the client was still waiting.
+    /// Marks a request as finished. Returns false if it had already finished or timed out.
     boolean close(StageRequest request) {
         return open.remove(request.name());
     }
 
-    /// Returns how long a successful request took.
+    /// Records that a request has succeeded, and returns how many milliseconds it took.
     int succeed(StageRequest request, int nowMillis) {
         ended.put(request.name(), nowMillis);
         return nowMillis - began.getOrDefault(request.name(), 0);
     }
 
-    /// Notes the result of a read, and passes on each invariant that it breaks, with the newer value.
+    /// Records the result of a read. If the read missed a newer write, calls `violation` with the
+    /// name of the broken invariant and the newer value.
     void check(StageRequest read, String value, int nowMillis, BiConsumer<String, String> violation) {
         int start = began.getOrDefault(read.name(), 0);
         int valueEnded = value.equals(StageRequest.NO_VALUE) ? -1 : ended.getOrDefault(value, NEVER);

@@ -13,9 +13,10 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// One run of a model, millisecond by millisecond.
+/// Simulates one run of a [StageModel] in virtual time, millisecond by millisecond, and records
+/// what happens.
 public final class Stage {
-    /// The length of each run.
+    /// The length of each run, in virtual milliseconds.
     public static final int MILLIS = 20_000;
 
     public static final int CLOCK_JUMP_MILLIS = 10_000;
@@ -23,7 +24,8 @@ public final class Stage {
     @Limit(of = "steps of nodes in one run of a model in the console's Lab", beyond = "the run ends early, and says so")
     private static final int STEPS_MAX = 600_000;
 
-    /// Together with the number of moves, this limits the size of a recording.
+    /// The number of recorded messages, views and notes at which a run ends early. Together with
+    /// the limit on moves, it bounds the size of a recording.
     private static final int SHOWN_MAX = 12_000;
 
     private static final int GRID_MILLIS = 50;
@@ -60,7 +62,8 @@ public final class Stage {
         model.nodes().forEach(id -> nodes.put(id, new NodeContext(this, id, random.split())));
     }
 
-    /// Runs a model from its start. A move changes nothing before its time.
+    /// Runs a model from start to end with the given moves, and returns the recording. Adding a
+    /// move does not change the events before the time of that move.
     public static StageRecording play(StageModel model, long seed, List<StageMove> moves) {
         var stage = new Stage(model, seed);
         stage.nodes.values().forEach(stage::start);
@@ -148,7 +151,8 @@ public final class Stage {
 
     private void request(NodeContext node, boolean isWrite) {
         StageModel.Layout layout = recording.layout();
-        // Numbered in any case, so that two models give a request the same name.
+        // Number the request even if this model does not support it, so that two models give each request the same
+        // name.
         StageRequest request = history.begin(isWrite, node.id(), nowMillis);
         if (!(isWrite ? layout.writers() : layout.readers()).contains(node.id())) {
             note(node.id(), "request.unsupported", request.name());
@@ -176,7 +180,8 @@ public final class Stage {
         }
     }
 
-    /// Runs one step of a node: now, after its pause, or not at all if it is down.
+    /// Runs one step of a node's process. If the node is paused, the step is deferred until it
+    /// resumes. If the node is down, the step is dropped.
     void run(NodeContext node, Consumer<StageNode> step) {
         StageNode process = node.process;
         if (node.isPaused) {
@@ -208,7 +213,8 @@ public final class Stage {
         return recording.layout().nodes().contains(node);
     }
 
-    /// A message to the sender itself takes no time, and is not counted.
+    /// Sends a message, and counts and records it. A message to the sender itself arrives without
+    /// delay, and is not counted.
     void send(NodeContext sender, int to, StageMessage message) {
         int from = sender.id();
         if (to == from) {

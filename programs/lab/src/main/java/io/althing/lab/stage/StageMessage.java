@@ -1,11 +1,14 @@
 package io.althing.lab.stage;
 
-/// A message of a model. The page shows the name of its record, and its fields.
+/// A message between the nodes of a model. By default the page shows the name and the fields of the
+/// implementing record.
 public interface StageMessage {
-    /// Begins a round: its sender waits for answers. All that a node sends in one step is one round.
+    /// A message whose sender waits for answers. The page counts round trips by these messages: all
+    /// that a node sends in one step count as one round.
     interface Round extends StageMessage {}
 
-    /// Is sent whether or not there are requests, such as a heartbeat, and is counted apart.
+    /// A message that is sent even without client requests, such as a heartbeat. These messages are
+    /// counted separately.
     interface Background extends StageMessage {}
 
     default String label() {

@@ -2,14 +2,15 @@ package io.althing.lab.stage;
 
 import java.util.List;
 
-/// A protocol in one run. Its fields belong to an observer who sees all nodes and checks the invariants; the nodes'
-/// decisions never depend on them.
+/// A model of a protocol, which a [Stage] runs once. The model creates the processes of its nodes.
+/// It may keep state about all nodes to check invariants, but a node's decisions must never depend
+/// on that shared state.
 public interface StageModel {
-    /// What a model's nodes and requests are.
+    /// Describes the nodes of a model, and the requests that they accept.
     ///
-    /// @param nodes those that the page shows
+    /// @param nodes the nodes that the page shows
     /// @param writers the nodes at which a client can write
-    /// @param write names the text of that request
+    /// @param write the name of the display text for a write request, such as `propose`
     /// @param readers the nodes at which a client can read
     /// @param patienceMillis how long a client waits for its answer
     record Layout(
@@ -20,7 +21,7 @@ public interface StageModel {
 
     Layout layout();
 
-    /// Returns all nodes, also those that the page does not show singly.
+    /// Returns all nodes, including those that the page shows only as cells of the [#grid].
     default List<Integer> nodes() {
         return layout().nodes();
     }
@@ -28,10 +29,11 @@ public interface StageModel {
     /// Starts the process of a node, at the beginning and after each crash.
     StageNode start(NodeContext context);
 
-    /// Hears of each move before it takes effect.
+    /// Is called for each move just before the move takes effect.
     default void moved(StageMove move) {}
 
-    /// Returns one character for each of many nodes, which the page draws as a grid; empty for no grid.
+    /// Returns one character for the state of each node, which the page draws as a grid. This is
+    /// for models with many nodes; others return an empty string.
     default String grid() {
         return "";
     }

@@ -4,14 +4,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// A fault, its repair, or a client's request. A move for a node that the model lacks has no effect, so that two
-/// models can get the same moves.
+/// An action that the user schedules in a run: a fault, its repair, or a client's request. A move
+/// for a node that the model lacks has no effect, so that two models can get the same moves.
 ///
-/// @param at virtual milliseconds
-/// @param a the node, from 1
-/// @param b the other end of a link; otherwise 0
+/// @param at the virtual time of the move, in milliseconds
+/// @param a the node concerned, starting at 1
+/// @param b the other end of a link; 0 for actions that do not concern a link
 public record StageMove(int at, Action action, int a, int b) {
-    /// Links have a direction. `JUMP` sets a node's wall clock ahead.
+    /// What a move does. `CUT`, `JOIN`, `SLOW` and `FAST` affect a network link only in the
+    /// direction from node `a` to node `b`. `JUMP` sets a node's wall clock ahead.
     public enum Action {
         CRASH,
         START,
@@ -34,8 +35,11 @@ public record StageMove(int at, Action action, int a, int b) {
         }
     }
 
-    /// Reads `1000 crash 1,2`, or `1000 cut 1,2 3,4` for both directions of all links between two groups, or
-    /// `1000 cut 1>3,4` for one direction.
+    /// Parses one line of a script, which begins with the time in milliseconds:
+    ///
+    /// - `1000 crash 1,2` crashes nodes 1 and 2.
+    /// - `1000 cut 1,2 3,4` cuts all links between the two groups, in both directions.
+    /// - `1000 cut 1>3,4` cuts only the direction from node 1 to nodes 3 and 4.
     public static List<StageMove> parse(String text) {
         String[] words = text.split("[ >]", -1);
         int at = Integer.parseInt(words[0]);

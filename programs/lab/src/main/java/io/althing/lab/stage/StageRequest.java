@@ -1,10 +1,11 @@
 package io.althing.lab.stage;
 
-/// A request of a client.
+/// A client's read or write at one node.
 ///
-/// @param name `v3` for the third request if it writes that value, and `r3` if it reads
+/// @param name identifies the request. The third request is named `v3` if it is a write, and `r3`
+///     if it is a read. A write stores its own name as the value
 public record StageRequest(String name, int node) {
-    /// The result of a read before all writes.
+    /// The result of a read if nothing has been written yet.
     public static final String NO_VALUE = "∅";
 
     public boolean isWrite() {
