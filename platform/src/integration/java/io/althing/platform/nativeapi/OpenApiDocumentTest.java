@@ -61,7 +61,8 @@ class OpenApiDocumentTest {
         assertThat(publish.getExtensions())
                 .containsEntry("x-althing-permission", Map.of("access", "WRITE", "keys", "topic/TOPIC"));
         Schema<?> consume = parsed.getOpenAPI().getComponents().getSchemas().get("althing.v1.ConsumeRequest");
-        assertThat(consume.getProperties().get("topic").getDescription()).isEqualTo("The topic to consume. Set it only in the first request.");
+        assertThat(consume.getProperties().get("topic").getDescription())
+                .isEqualTo("The topic to consume. Set it only in the first request.");
     }
 
     @Test
