@@ -8,10 +8,11 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Waits until a new cluster accepts requests to its state machine modules: two or three seconds after
-/// all of its members have started.
+/// Waits until a new cluster accepts requests to its state machine modules, which hold the state of
+/// the features. That happens two or three seconds after all of its members have started.
 final class ModuleReadiness {
-    /// Then requests get the error that says which member is missing.
+    /// The longest wait. After it, requests are let through, and fail with an error that names the
+    /// missing member.
     private static final long PATIENCE_SECONDS = 10;
 
     private static final long CHECK_MILLIS = 50;
@@ -25,7 +26,8 @@ final class ModuleReadiness {
         this.timers = timers;
     }
 
-    /// Returns what completes then, or after 10 s; at once for a cluster that is not new.
+    /// Returns a future that completes when the cluster is ready, or after 10 s at the latest. For
+    /// a cluster that is not new, it is already complete.
     static CompletableFuture<Void> await(Member member, ScheduledExecutorService timers) {
         var readiness = new ModuleReadiness(member, timers);
         readiness.check();
@@ -39,7 +41,7 @@ final class ModuleReadiness {
             try {
                 Background.schedule(timers, this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException _) {
-                // The member stops.
+                // The member is shutting down.
             }
         }
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The threads of connections to targets that clients name, such as those of health checks. None exists
-/// before its first use. Any thread.
+/// The threads for outbound connections to targets that clients specify, such as the targets of
+/// health checks. Threads are created on first use. Thread-safe.
 public final class OutboundThreads implements AutoCloseable {
     private static final int LOOKUPS_MAX = 64;
     private static final long CLOSE_SECONDS = 5;
@@ -37,19 +37,21 @@ public final class OutboundThreads implements AutoCloseable {
         lookups.allowCoreThreadTimeOut(true);
     }
 
-    /// Returns what runs each task on a virtual thread of its own. The caller limits how many there are.
+    /// Returns an executor that runs each task on a new virtual thread. It has no limit, so the
+    /// caller must bound the number of tasks.
     public ExecutorService tasks() {
         return tasks;
     }
 
-    /// Returns what runs look-ups of names, which would keep the carrier of a virtual thread busy for seconds.
+    /// Returns the executor for DNS lookups. It uses platform threads, because a lookup would block
+    /// the carrier of a virtual thread for seconds.
     public ExecutorService lookups() {
         return lookups;
     }
 
-    /// Returns the one thread of Netty's channels.
+    /// Returns the single-threaded Netty event loop for outbound channels.
     ///
-    /// @throws RejectedExecutionException if this is closed
+    /// @throws RejectedExecutionException if this object is closed
     public synchronized EventLoopGroup eventLoop() {
         if (tasks.isShutdown()) {
             throw new RejectedExecutionException("the threads for outbound connections are closed");
@@ -61,8 +63,9 @@ public final class OutboundThreads implements AutoCloseable {
         return eventLoop;
     }
 
-    /// Interrupts all tasks, and waits up to five seconds for their end: a process that a task starts shares
-    /// the sockets of this one meanwhile, so a port that is closed then would not be free.
+    /// Interrupts all tasks, and waits up to five seconds for them to end. The wait matters because
+    /// a child process that a task is just starting briefly shares this process's sockets. A port
+    /// that is closed at that moment would stay in use.
     @Override
     public void close() {
         synchronized (this) {

@@ -14,74 +14,87 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/// A protocol that is on. It translates requests into commands, reads and watches of the member,
-/// and keeps nothing that must survive it.
+/// A running protocol, as [ProtocolModule#start] returns it. It translates clients' requests into
+/// commands, reads and watches of the member. It must not keep state that has to survive a restart.
 ///
-/// The server calls the methods for services, routes and endpoints once, after the start. At a stop
-/// it calls [#drain], closes the ports, and then calls [#close].
+/// The server calls the methods that return services, routes and endpoints once, after the start.
+/// At shutdown it calls [#deregister], then [#drain], then closes the ports, and finally calls
+/// [#close].
 public interface Protocol extends MetricsSource, AutoCloseable {
-    /// gRPC services on the client port. Pass them through [ProtocolContext#intercept], which
-    /// authenticates callers. Handlers run on the event loop of all clients and must not block.
+    /// Returns the gRPC services to serve on the client port. Wrap them with
+    /// [ProtocolContext#intercept], which authenticates callers. Their handlers run on the event
+    /// loop that all clients share, and must not block.
     default List<ServerServiceDefinition> services() {
         return List.of();
     }
 
-    /// Methods of [#services] that are served as JSON over HTTP/1.1, too.
+    /// Returns the methods of [#services] that are also served as JSON over HTTP/1.1.
     default List<JsonRoute> jsonRoutes() {
         return List.of();
     }
 
-    /// Who may send each request that is not one of an HTTP route: gRPC methods by their full names, and the
-    /// types of requests on other ports. A member does not start with a gRPC method that is missing here.
+    /// Returns who may send each kind of request, except for HTTP routes, which declare that
+    /// themselves. The keys are the full names of gRPC methods, and the names of request types on
+    /// other ports. The member refuses to start if a gRPC method is missing from this map.
     default Map<String, RouteAccess> requestAccess() {
         return Map.of();
     }
 
+    /// Returns the HTTP paths that this protocol serves on the shared client port.
     default List<HttpRoute> httpRoutes() {
         return List.of();
     }
 
+    /// Returns the HTTP ports that this protocol needs for itself.
     default List<HttpEndpoint> httpEndpoints() {
         return List.of();
     }
 
+    /// Returns the gRPC ports that this protocol needs for itself.
     default List<GrpcEndpoint> grpcEndpoints() {
         return List.of();
     }
 
+    /// Returns the TCP ports on which this protocol speaks its own wire format.
     default List<TcpEndpoint> tcpEndpoints() {
         return List.of();
     }
 
+    /// Returns the UDP ports that this protocol serves.
     default List<UdpEndpoint> udpEndpoints() {
         return List.of();
     }
 
-    /// Returns how many requests the cluster could not serve, as far as neither the status of HTTP
-    /// nor that of gRPC shows it. The server counts those, and all requests and connections. Any
+    /// Returns how many requests the cluster has failed to serve where only the protocol's own
+    /// response shows the failure. Leave out failures that have an HTTP or gRPC error status: the
+    /// server counts those itself, as well as all requests and connections. May be called from any
     /// thread.
     default long errorsInResponses() {
         return 0;
     }
 
-    /// Called on the event loop when a connection of a [TcpEndpoint] begins with TLS, which is before it has
-    /// its handlers.
+    /// Is called on the event loop when a connection to a [TcpEndpoint] begins a TLS handshake. The
+    /// connection does not have the protocol's handlers yet.
     ///
-    /// @param isSuccess completes with true after the handshake, or with false if the connection ends before
+    /// @param isSuccess completes with true after the handshake, or with false if the connection
+    ///     ends first
     default void tlsHandshakeBegan(CompletionStage<Boolean> isSuccess) {}
 
     @Override
     default void writeMetrics(PrometheusText out) {}
 
-    /// Removes this member from the registries in which clients find it. This is the first step of a
-    /// stop: all protocols still serve, so they can notify their clients. May wait up to two seconds.
+    /// Removes this member from the registries in which clients discover it. This is the first step
+    /// of a shutdown: all protocols are still serving, so they can notify their clients. May block
+    /// for up to two seconds.
     default void deregister() {}
 
-    /// Prepares for a stop while connections are still open: refers clients to another member.
-    /// Calls in [ProtocolContext#waitingCalls] have ended before. May wait up to two seconds.
+    /// Prepares for shutdown while the connections are still open, for example by redirecting
+    /// clients to another member. The calls in [ProtocolContext#waitingCalls] have already ended.
+    /// May block for up to two seconds.
     default void drain() {}
 
-    /// Releases what the protocol holds. Its connections are closed, the member still runs.
+    /// Releases the protocol's resources. At this point its connections are closed, but the member
+    /// is still running.
     @Override
     default void close() {}
 }

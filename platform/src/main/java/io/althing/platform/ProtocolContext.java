@@ -55,9 +55,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// What a member gives to all of its features and protocols: reads, writes, watches and leases
-/// ([#member]), callers ([#authentication]), memory for responses, threads and timers, and calls
-/// that wait. Any thread. Protocols are closed before it.
+/// The services that a member provides to all of its features and protocols. The most important
+/// ones are:
+///
+/// - [#access] reads and changes the state of a feature.
+/// - [#member] reads, writes and watches ordinary keys, and manages leases.
+/// - [#authentication] and [#intercept] identify callers.
+/// - [#responseBudget] bounds the memory of responses.
+/// - [#timers] and the executors provide threads.
+///
+/// Thread-safe. The server closes the context after all protocols.
 public final class ProtocolContext implements AutoCloseable {
     private static final int WATCH_THREADS = 2;
     private static final int BACKGROUND_TASKS_MAX = 16;
@@ -98,7 +105,7 @@ public final class ProtocolContext implements AutoCloseable {
         this.backgroundExecutor = new ThreadPoolExecutor(
                 1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(BACKGROUND_TASKS_MAX), threads("maintenance"));
         this.timers = new ScheduledThreadPoolExecutor(1, threads("protocol-timers"));
-        // The timer of a stream that has ended must not hold on to it until it is due.
+        // Remove cancelled timers at once. Otherwise they would keep ended streams in memory until they are due.
         timers.setRemoveOnCancelPolicy(true);
         this.waitingCalls = new WaitingCalls(CallbackExecutor.inlineOrOn(watchExecutor), timers);
         this.leaderLossMonitor = LeaderLossMonitor.start(member, timers);
@@ -119,14 +126,18 @@ public final class ProtocolContext implements AutoCloseable {
         this.modulesReady = ModuleReadiness.await(member, timers);
     }
 
-    /// Returns a new queue for costly work of requests, in which users take turns. Its threads end when idle.
+    /// Creates a queue with its own threads for expensive request work. The queue serves users in
+    /// turn, and its threads end when idle.
     ///
-    /// @param waitingMax further requests fail with `RESOURCE_EXHAUSTED`
+    /// @param use the prefix of the threads' names
+    /// @param waitingMax the maximum number of waiting tasks; further requests fail with
+    ///     `RESOURCE_EXHAUSTED`
     public ReadQueue newRequestQueue(String use, int threadCount, int waitingMax) {
         return ReadQueue.withThreads(threadCount, threads(use), waitingMax);
     }
 
-    /// Returns a factory of daemon threads that are named after their use and this member.
+    /// Returns a factory of daemon threads. Their names consist of `use`, the member's name and a
+    /// number.
     public ThreadFactory threads(String use) {
         return Thread.ofPlatform()
                 .name(use + "-" + member.status().name() + "-", 0)
@@ -134,18 +145,19 @@ public final class ProtocolContext implements AutoCloseable {
                 .factory();
     }
 
-    /// The member: reads, linearizable or of its own state, writes, watches, leases.
+    /// Returns the member, which offers reads, writes, watches and leases.
     public Member member() {
         return member;
     }
 
-    /// Returns the way to write, read and follow the state of a feature. Costs nothing.
+    /// Returns an object that writes, reads and subscribes to the state of a feature. It is cheap
+    /// to create, so callers need not keep it.
     public <O> StateAccess<O> access(TypedStateMachine<O> stateMachine) {
         return new StateAccess<>(stateMachine, stateReaders);
     }
 
-    /// Returns what runs the controllers of this member. They get their settings and their I/O from
-    /// [#provide].
+    /// Returns the runner of this member's controllers. Controllers get their settings and their
+    /// I/O objects from [#provide].
     public MemberControllers controllers() {
         return controllers;
     }
@@ -154,16 +166,19 @@ public final class ProtocolContext implements AutoCloseable {
         return options;
     }
 
-    /// Calls back with the changes of a range until the result is closed. Callbacks must not block.
+    /// Watches a range of keys, and passes the changes to `each` until the returned subscription is
+    /// closed. The callback must not block.
     ///
-    /// @param hub the watches of clients' keys or of a state machine module: see [Member#store]
-    /// @param from the first revision of interest
+    /// @param hub the watch hub of the ordinary keys or of a state machine module; get it from
+    ///     [Member#store]
+    /// @param from the first revision to report
     public WatchSubscription watch(WatchHub hub, KeyRange range, long from, Consumer<PollResult> each) {
         return new WatchSubscription(hub, waitingCalls.callbackExecutor(), range, from, true, each);
     }
 
-    /// Returns what all protocols of this member share, such as a connection to something else. The first
-    /// call creates it; it is closed with this context if it is [AutoCloseable].
+    /// Returns the one instance of `type` that all features and protocols of this member share,
+    /// such as a client of another system. The first call creates it with `create`. If it is
+    /// [AutoCloseable], it is closed with this context.
     public <T> T shared(Class<T> type, Function<ProtocolContext, T> create) {
         synchronized (shared) {
             var found = shared.get(type);
@@ -175,17 +190,19 @@ public final class ProtocolContext implements AutoCloseable {
         }
     }
 
-    /// Returns what [#shared] would return, if it was created or provided already.
+    /// Returns the shared instance of `type` if [#shared] or [#provide] has already set one. Never
+    /// creates an instance.
     public <T> Optional<T> find(Class<T> type) {
         synchronized (shared) {
             return Optional.ofNullable(type.cast(shared.get(type)));
         }
     }
 
-    /// Sets what [#shared] returns, such as something that depends on the settings of one module. For
-    /// features, which start before the protocols that can be turned off.
+    /// Sets the instance of `type` that [#shared] returns, for example one that depends on a
+    /// feature's settings. This is meant for features, because they start before the optional
+    /// protocols that use the instance.
     ///
-    /// @throws IllegalStateException if a protocol has used it before
+    /// @throws IllegalStateException if an instance of `type` has already been created or provided
     public <T> void provide(Class<T> type, T value) {
         synchronized (shared) {
             if (shared.putIfAbsent(type, value) != null) {
@@ -200,53 +217,58 @@ public final class ProtocolContext implements AutoCloseable {
         });
     }
 
-    /// Runs callbacks of watches; they never block.
+    /// Returns the executor for the callbacks of watches. Its tasks must not block.
     public ExecutorService watchExecutor() {
         return watchExecutor;
     }
 
-    /// Runs long tasks one after another, such as hashing the store. Rejects a task when too many
-    /// wait.
+    /// Returns a single-threaded executor for long tasks, such as hashing the store. It throws
+    /// `RejectedExecutionException` if 16 tasks are already waiting.
     public ExecutorService backgroundExecutor() {
         return backgroundExecutor;
     }
 
-    /// Runs each task on a virtual thread of its own, so it may block. The caller limits how many there are.
+    /// Returns an executor for tasks that block. It runs each task on a new virtual thread, so the
+    /// caller must bound the number of tasks.
     public ExecutorService blockingExecutor() {
         return blockingExecutor;
     }
 
-    /// Returns the threads of connections to targets that clients name.
+    /// Returns the threads for outbound connections to targets that clients specify.
     public OutboundThreads outboundThreads() {
         return shared(OutboundThreads.class, _ -> new OutboundThreads());
     }
 
-    /// Runs short tasks later; they never block.
+    /// Returns the scheduler for delayed and periodic tasks. It has one thread, so its tasks must
+    /// be short and must not block.
     public ScheduledExecutorService timers() {
         return timers;
     }
 
-    /// Calls that wait for a change. Before a stop they end with an error that refers the client to
-    /// another member.
+    /// Returns the registry of calls that wait for a change. At shutdown, these calls fail with an
+    /// error that tells the client to try another member.
     public WaitingCalls waitingCalls() {
         return waitingCalls;
     }
 
-    /// Finds the callers of protocols without gRPC; for gRPC services [#intercept] does.
+    /// Returns the object that identifies the callers of a protocol. gRPC services do not need it,
+    /// because [#intercept] authenticates their calls.
     ///
-    /// @param protocol the name by which operators admit its clients without a login
+    /// @param protocol the protocol's name, which operators use to allow its clients access without
+    ///     a login
     public ClientAuthentication authentication(String protocol) {
         return authentications.computeIfAbsent(
                 protocol, _ -> new ClientAuthentication(protocol, member, tokenProvider, passwordHasher));
     }
 
-    /// Writes which protocols admit clients without a login.
+    /// Writes the metric that shows which protocols admit clients without a login.
     public void writeAnonymousAccess(PrometheusText out) {
         out.gauge("althing_anonymous_access", "What clients without a login get while authentication is on.");
         authentications.forEach((name, each) -> out.sample(1, "protocol", name, "access", each.anonymousAccess()));
     }
 
-    /// Ends what outlasts its request when its caller loses a permission.
+    /// Returns the service that ends streams and other long-lived requests when their caller loses
+    /// a permission.
     public Revocations revocations() {
         return stateReaders.revocations();
     }
@@ -259,12 +281,14 @@ public final class ProtocolContext implements AutoCloseable {
         return passwordHasher;
     }
 
-    /// Memory for responses. Reserve it before a response is built, release it once it is sent.
+    /// Returns the memory budget for responses. Reserve memory before you build a response, and
+    /// release it once the response is sent.
     public ResponseBudget responseBudget() {
         return responseBudget;
     }
 
-    /// What each user uses at this member, and its limits.
+    /// Returns the meters that track each user's usage at this member, and enforce the user's
+    /// limits.
     public UserMeters userMeters() {
         return userMeters;
     }
@@ -281,15 +305,25 @@ public final class ProtocolContext implements AutoCloseable {
         return hotKeys;
     }
 
-    /// Completes when the cluster accepts requests to state machine modules, which a new one does after
-    /// two or three seconds, or after 10 s. Protocols need not wait for it: the server accepts connections
-    /// to their ports then, and [#intercept] delays gRPC calls.
+    /// Returns a future that completes when the cluster accepts requests to state machine modules,
+    /// or after 10 s at the latest. A new cluster needs two or three seconds for that.
+    ///
+    /// Protocols need not wait for this future. The server accepts connections to their own ports
+    /// only after it completes, and [#intercept] delays gRPC calls until then.
     public CompletableFuture<Void> modulesReady() {
         return modulesReady;
     }
 
-    /// Returns the services behind the interceptors that every gRPC call passes: catch-up, leader,
-    /// learner, authentication, activity, declared access, in this order.
+    /// Wraps gRPC services in the interceptors that every call must pass. In this order, they:
+    ///
+    /// 1. delay the call until the member has caught up;
+    /// 2. fail a call that requires a leader if there is none;
+    /// 3. refuse the calls that a learner may not serve;
+    /// 4. authenticate the caller;
+    /// 5. record slow requests and hot keys;
+    /// 6. check the access that the method declares.
+    ///
+    /// @param protocol the protocol's name, as for [#authentication]
     public List<ServerServiceDefinition> intercept(
             String protocol, List<ServerServiceDefinition> services, GrpcMethodPolicy policy) {
         var activity = new ActivityInterceptor(policy, slowRequests, hotKeys, InstantSource.system());
@@ -313,8 +347,9 @@ public final class ProtocolContext implements AutoCloseable {
                 .toList();
     }
 
-    /// Ends waiting calls, before the server that serves them is stopped: they keep their places
-    /// in queues, which a broken call may lose.
+    /// Ends all waiting calls in an orderly way. Call this before the server stops: such a call
+    /// keeps its place in a queue, for example that of a lock, whereas a call whose connection
+    /// breaks may lose it.
     public void drain() {
         waitingCalls.drain();
         stateReaders.drain();

@@ -6,42 +6,48 @@ import io.althing.platform.settings.ProtocolSettings;
 import java.io.IOException;
 import java.util.List;
 
-/// A protocol that members can serve, such as ZooKeeper's or DNS. The server finds it through
-/// `META-INF/services/io.althing.platform.ProtocolModule` and needs no change for it.
+/// The plug-in interface for a protocol that members can serve, such as ZooKeeper's or DNS. To add
+/// a protocol, list the implementing class in
+/// `META-INF/services/io.althing.platform.ProtocolModule`. The server needs no change.
 ///
-/// The server loads the modules of all protocols at every start, so a module has a constructor
-/// without parameters, its settings as constants, and nothing else that takes time or memory. All
-/// other classes of a protocol are loaded once [#start] is called, which is for protocols that are
-/// on.
+/// The server instantiates the modules of all protocols at every start, even those that are turned
+/// off. So keep a module cheap: give it a constructor without parameters, and declare its settings
+/// as constants. Load the protocol's other classes only in [#start], which is called only if the
+/// protocol is turned on.
 public interface ProtocolModule {
-    /// Lower-case letters and digits, unique. The name in `--protocols`, the prefix of the module's
-    /// flags, its section in the configuration file, and its label in logs and metrics.
+    /// Returns the protocol's unique name: a lower-case letter, followed by lower-case letters and
+    /// digits. The name is used in `--protocols`, as the prefix of the module's flags, as its
+    /// section in the configuration file, and as its label in logs and metrics.
     String name();
 
-    /// Whether the protocol is always on, starts before the others, and has flags without a prefix.
-    /// Only for etcd's API and the native API.
+    /// Returns whether the protocol is built in. A built-in protocol is always on, starts before
+    /// the others, and has flags without a prefix. Only etcd's API and the native API are built in.
     default boolean isBuiltIn() {
         return false;
     }
 
-    /// The settings, always the same ones.
+    /// Returns the settings that operators can set for this protocol. Every call must return the
+    /// same settings.
     default List<ProtocolSetting<?>> settings() {
         return List.of();
     }
 
-    /// One entry for each setting in [#settings] that opens a port. The main port comes first.
+    /// Returns one entry for each setting in [#settings] that opens a port. The main port comes
+    /// first.
     default List<ProtocolPort> ports() {
         return List.of();
     }
 
-    /// Flags that `althing up` adds, so that examples work on a developer's machine without setup.
+    /// Returns the flags that `althing up` adds for this protocol, so that examples work on a
+    /// developer's machine without setup.
     default List<String> localFlags() {
         return List.of();
     }
 
-    /// Starts the protocol over a running member. Clients connect once all protocols have started.
+    /// Starts the protocol on a running member. Clients can connect only after all protocols have
+    /// started.
     ///
-    /// @throws IOException if the protocol cannot run here; the message has the reason and what to
-    ///     do. The member does not start then
+    /// @throws IOException if the protocol cannot run here. The member then does not start, so the
+    ///     message must give the reason and say what to do
     Protocol start(ProtocolContext context, ProtocolSettings settings) throws IOException;
 }

@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 
-/// The protocol modules of this program. Everything that depends on which ones there are uses this
-/// list.
+/// Finds the [ProtocolModule]s on the class path. All code that depends on which protocols exist
+/// uses this list.
 public final class ProtocolModules {
     private static final List<ProtocolModule> INSTALLED = load();
 
     private ProtocolModules() {}
 
-    /// All modules, ordered by name.
+    /// Returns all installed modules, whether or not they are turned on, sorted by name.
     public static List<ProtocolModule> installed() {
         return INSTALLED;
     }

@@ -7,15 +7,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Settings that all protocols of a member share.
 ///
-/// @param tokenLife how long a token is valid
-/// @param jwt null for tokens that members sign with the key of the cluster
-/// @param bcryptCost binary logarithm of the work that a password hash takes, 4 to 31
-/// @param requestBytesMax longest request that a protocol accepts
-/// @param responseBytesMax most bytes of one response; 0 for half of what all may take
-/// @param responsesBytesMax most bytes of all responses in flight; 0 for a quarter of the heap
+/// @param tokenLife how long a login token is valid
+/// @param jwt the settings for JSON Web Tokens; null to use tokens that are signed with the
+///     cluster's own key
+/// @param bcryptCost the cost factor of password hashes, 4 to 31; each step doubles the work
+/// @param requestBytesMax the maximum size of a request
+/// @param responseBytesMax the maximum size of one response; 0 for half of the limit for all
+///     responses
+/// @param responsesBytesMax the maximum total size of all responses in flight; 0 for a quarter of
+///     the heap
 /// @param slowAfter a request that takes longer is listed as slow
-/// @param quotaBytes most bytes of current keys and values; 0 for no quota
-/// @param temporaryDirectory for large files that a request needs; may not exist yet
+/// @param quotaBytes the maximum total size of the current keys and values; 0 for no quota
+/// @param temporaryDirectory the directory for large temporary files of requests; it may not exist
+///     yet
 /// @param isPlaintextAllowed whether passwords and data may be sent to other systems without TLS
 public record ProtocolOptions(
         Duration tokenLife,
@@ -33,15 +37,15 @@ public record ProtocolOptions(
 
     private static final int RESPONSES_PART_OF_HEAP = 4;
 
-    /// The limit of gRPC.
+    /// The largest message that gRPC can send.
     private static final long MESSAGE_BYTES_MAX = Integer.MAX_VALUE - (1 << 20);
 
-    /// Most bytes of all responses in flight in this process.
+    /// Returns the limit for the total size of all responses in flight, with the default applied.
     public long allResponsesBytes() {
         return responsesBytesMax > 0 ? responsesBytesMax : Runtime.getRuntime().maxMemory() / RESPONSES_PART_OF_HEAP;
     }
 
-    /// Most bytes of one response in this process.
+    /// Returns the limit for the size of one response, with the default applied.
     public long oneResponseBytes() {
         return Math.min(MESSAGE_BYTES_MAX, responseBytesMax > 0 ? responseBytesMax : allResponsesBytes() / 2);
     }

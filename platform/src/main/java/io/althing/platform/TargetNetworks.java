@@ -8,14 +8,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The networks that Althing may connect to for its clients, such as for health checks. The client
-/// chooses the address and reads the response. Without a limit it could read what only this machine can
-/// reach, such as ports on loopback or the metadata service of a cloud.
+/// An allow-list of the networks that Althing may connect to on behalf of clients, for example for
+/// health checks. It prevents server-side request forgery. A client chooses the address and sees
+/// the response, so without the list it could read what only this machine can reach, such as ports
+/// on loopback or a cloud's metadata service.
 public record TargetNetworks(List<Network> networks) {
     public static final TargetNetworks NONE = new TargetNetworks(List.of());
 
-    /// Metadata services of clouds that are not at a link-local address: those of AWS, Google, Oracle,
-    /// Alibaba and Azure.
+    /// The addresses of cloud metadata services that are not link-local: those of AWS, Google,
+    /// Oracle, Alibaba and Azure.
     private static final Set<InetAddress> METADATA = Stream.of(
                     "fd00:ec2::254", "fd20:ce::254", "fd00:c1::a9fe:a9fe", "100.100.100.200", "168.63.129.16")
             .map(InetAddress::ofLiteral)
@@ -25,7 +26,9 @@ public record TargetNetworks(List<Network> networks) {
         networks = List.copyOf(networks);
     }
 
-    /// @param bits how many leading bits all of its addresses share
+    /// A network in CIDR notation.
+    ///
+    /// @param bits the prefix length: how many leading bits all addresses of the network share
     public record Network(InetAddress address, int bits) {
         boolean contains(InetAddress other) {
             byte[] own = address.getAddress();
@@ -43,9 +46,11 @@ public record TargetNetworks(List<Network> networks) {
         }
     }
 
-    /// @param value such as `10.0.0.0/8,192.168.1.7,fd00::/8`; empty for none
-    /// @throws IllegalArgumentException if it is not valid; the message continues a sentence that
-    ///     begins with the name of the setting
+    /// Parses a comma-separated list of networks and single addresses.
+    ///
+    /// @param value a list such as `10.0.0.0/8,192.168.1.7,fd00::/8`; empty for no networks
+    /// @throws IllegalArgumentException if the list is not valid. The caller puts the name of the
+    ///     setting in front of the message
     public static TargetNetworks parse(String value) {
         List<Network> networks = new ArrayList<>();
         for (String text : value.isBlank() ? new String[0] : value.split(",", -1)) {
@@ -69,14 +74,15 @@ public record TargetNetworks(List<Network> networks) {
         return new TargetNetworks(networks);
     }
 
-    /// Returns whether one of the networks has the address. For clients, not for targets.
+    /// Returns whether the address is in one of the networks. Use this to check the addresses of
+    /// clients. For the targets of connections use [#resolve], which applies stricter rules.
     public boolean contains(InetAddress address) {
         return networks.stream().anyMatch(network -> network.contains(address));
     }
 
-    /// Loopback, link-local and metadata addresses are only allowed by a network of their own, not by
-    /// `0.0.0.0/0`: the first lead to this machine, the others to the services that give clouds'
-    /// machines their credentials.
+    /// Returns whether Althing may connect to an address. Loopback, link-local and metadata
+    /// addresses must be listed explicitly; `0.0.0.0/0` does not cover them. They lead to this
+    /// machine, or to the cloud service that hands out its credentials.
     private boolean isAllowed(InetAddress address) {
         // Connecting to 0.0.0.0 leads to this machine, too.
         return !address.isAnyLocalAddress()
@@ -89,15 +95,16 @@ public record TargetNetworks(List<Network> networks) {
         return address.isLoopbackAddress() || address.isLinkLocalAddress() || METADATA.contains(address);
     }
 
-    /// Returns an address of the host that is allowed. Connect to this address, not to the
-    /// name: a second look-up could return another one. May take seconds.
+    /// Resolves a host to an allowed address. Connect to the returned address, not to the name,
+    /// because a second lookup could return a different address. May block for seconds.
     ///
-    /// @throws IOException if there is none; the message has the reason
+    /// @throws IOException if the host has no allowed address; the message gives the reason
     public InetAddress resolve(String host) throws IOException {
         return resolveAll(host).getFirst();
     }
 
-    /// As [#resolve], but returns all addresses of the host that are allowed: at least one.
+    /// Works like [#resolve], but returns all allowed addresses of the host. The list is never
+    /// empty.
     public List<InetAddress> resolveAll(String host) throws IOException {
         checkWithoutLookup(host);
         InetAddress[] addresses = InetAddress.getAllByName(host);
@@ -108,9 +115,11 @@ public record TargetNetworks(List<Network> networks) {
         throw outside(addresses[0]);
     }
 
-    /// Refuses an IP address that is not allowed, and any host if no network is. Does not block.
+    /// Checks a host as far as that is possible without a DNS lookup, so it never blocks. A host
+    /// name passes unless the list of networks is empty.
     ///
-    /// @throws IOException with the reason
+    /// @throws IOException if the host is an IP address that is not allowed, or if no network is
+    ///     allowed
     public void checkWithoutLookup(String host) throws IOException {
         if (networks.isEmpty()) {
             throw new IOException("Althing may not connect to " + host + ": the operator allows no networks");
@@ -121,7 +130,7 @@ public record TargetNetworks(List<Network> networks) {
                 throw outside(address);
             }
         } catch (IllegalArgumentException _) {
-            // It is a name.
+            // The host is a name, not an IP address.
         }
     }
 

@@ -16,8 +16,8 @@ import io.grpc.Status;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
-/// Measures how long requests take and counts their keys. Stores keys, never values, and only until
-/// the request has ended. Calls that wait on purpose are left out.
+/// Times unary gRPC calls for [SlowRequests], and samples their keys for [HotKeys]. It never looks
+/// at values. Streams and calls that wait on purpose are not measured.
 public final class ActivityInterceptor implements ServerInterceptor {
     private final GrpcMethodPolicy policy;
     private final SlowRequests slow;

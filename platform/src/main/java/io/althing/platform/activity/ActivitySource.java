@@ -1,7 +1,8 @@
 package io.althing.platform.activity;
 
-/// A protocol that reports the recent activity of the member: the web console shows it.
+/// Implemented by a protocol that reports the member's recent activity for the web console.
 public interface ActivitySource {
-    /// Recent activity in JSON. The caller checks permissions. Any thread; does not block.
+    /// Returns the recent activity as JSON. This method checks no permissions, so the caller must.
+    /// It is thread-safe and does not block.
     String activityJson();
 }

@@ -6,9 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The most frequent items of a stream in little memory: Space-Saving (Metwally, Agrawal, El Abbadi
-/// 2005). Every item with a share above one in `capacity` is among them. A count is never too
-/// small, and too large by at most its error. For one thread.
+/// Finds the most frequent items of a stream in bounded memory, with the Space-Saving algorithm
+/// (Metwally, Agrawal, El Abbadi 2005). It keeps every item whose share of the stream is above `1 /
+/// capacity`. A count is never too small, and is too large by at most its error. Not thread-safe.
 final class HeavyHitters<T> {
     private static final class Counter {
         long count;
@@ -16,9 +16,11 @@ final class HeavyHitters<T> {
         long marked;
     }
 
-    /// @param count how often the item occurred, at most
+    /// A frequent item with its estimated count.
+    ///
+    /// @param count an upper bound for how often the item occurred
     /// @param error the item occurred at least `count - error` times
-    /// @param marked how many of the counted ones had the mark
+    /// @param marked how many of the counted occurrences were added with `isMarked`
     record Hitter<T>(T item, long count, long error, long marked) {}
 
     private final int capacity;
@@ -35,7 +37,7 @@ final class HeavyHitters<T> {
         if (counter == null) {
             counter = new Counter();
             if (counters.size() >= capacity) {
-                // Replaces the rarest item, and may have occurred as often before.
+                // The new item replaces the rarest one, and inherits its count as the possible error.
                 counter.error = evictRarest();
                 counter.count = counter.error;
             }
@@ -58,12 +60,12 @@ final class HeavyHitters<T> {
         return least;
     }
 
-    /// The number of all items so far.
+    /// Returns how many items have been added in total.
     long total() {
         return total;
     }
 
-    /// Merges the results of several streams.
+    /// Merges the counts of several [HeavyHitters].
     static final class Sum<T> {
         private final Map<T, Counter> counters = new HashMap<>();
 
@@ -76,7 +78,7 @@ final class HeavyHitters<T> {
             });
         }
 
-        /// Ordered by the least possible count, the greatest first.
+        /// Returns the items, sorted by their guaranteed count (`count - error`), highest first.
         List<Hitter<T>> hitters() {
             List<Hitter<T>> all = new ArrayList<>();
             counters.forEach(

@@ -7,29 +7,35 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The keys with the most requests. Counts the key of one request in [#SAMPLED], and reports the
-/// current minute and the one before.
+/// Estimates which keys get the most requests. It counts the key of one request in [#SAMPLED], and
+/// reports on the current minute and the one before.
 ///
-/// A request that arrives while another one is counted is skipped, so that no request waits.
+/// Thread-safe. If the lock is busy, a sample is dropped, so that no request ever waits.
 public final class HotKeys {
     /// Longer keys are truncated.
     public static final int KEY_BYTES_MAX = 128;
 
-    /// A reported key has at least one in so many of the sampled requests.
+    /// The number of keys that are tracked. A key is certain to be tracked if it gets more than one
+    /// in this many sampled requests.
     static final int CAPACITY = 128;
 
-    /// A power of two.
+    /// One in this many requests is sampled. It must be a power of two.
     static final int SAMPLED = 32;
 
     static final long PERIOD_NANOS = 60_000_000_000L;
     private static final int TOLD_MAX = 64;
 
-    /// @param requests estimated number of requests, at most
-    /// @param error the number is smaller by at most this
-    /// @param writesPercent share of writes in the counted requests
+    /// The estimate for one hot key.
+    ///
+    /// @param requests the estimated number of requests, as an upper bound
+    /// @param error how much `requests` may be too high, apart from the sampling error
+    /// @param writesPercent the share of writes among the counted requests
     public record Entry(Bytes key, long requests, long error, int writesPercent) {}
 
-    /// @param requests that the counts stand for
+    /// The hot keys of a period.
+    ///
+    /// @param requests the estimated number of all requests in the period
+    /// @param seconds the length of the period
     public record Report(List<Entry> keys, long requests, long seconds) {}
 
     /// Guards the fields below.
@@ -52,7 +58,8 @@ public final class HotKeys {
         beforeNanos = nowNanos;
     }
 
-    /// Whether the next request is sampled. Any thread; takes a few nanoseconds.
+    /// Decides at random whether to sample a request. If it returns true, call [#count]. It is
+    /// thread-safe and takes a few nanoseconds.
     public static boolean isSampled() {
         return (ThreadLocalRandom.current().nextInt() & SAMPLED - 1) == 0;
     }
@@ -81,7 +88,7 @@ public final class HotKeys {
         presentNanos = nowNanos;
     }
 
-    /// Ordered by requests, the most first.
+    /// Returns up to 64 hot keys, most requested first.
     public Report report(long nowNanos) {
         lock.lock();
         try {

@@ -2,11 +2,12 @@ package io.althing.platform.activity;
 
 import java.util.Arrays;
 
-/// Estimates when revisions were created, from samples that this member takes: the log does not
-/// contain these times. After [#SAMPLES] samples, every second one is dropped and the interval
-/// doubles.
+/// Estimates when each revision was created. The log does not contain these times, so this member
+/// samples the current revision once a second. Thread-safe.
 ///
-/// So times are exact to a second in the first hour, and less exact the longer the member runs.
+/// When [#SAMPLES] samples are stored, every second one is dropped and the sampling interval
+/// doubles. So times are exact to a second in the first hour, and become less exact the longer the
+/// member runs.
 public final class RevisionTimes {
     private static final int SAMPLES = 4096;
 
@@ -14,7 +15,7 @@ public final class RevisionTimes {
     private final long[] millis = new long[SAMPLES];
     private int size;
 
-    /// One of this many calls of [#record] is kept.
+    /// The sampling interval: only one in this many calls of [#record] is stored.
     private int every = 1;
 
     private int calls;
@@ -45,8 +46,8 @@ public final class RevisionTimes {
         every *= 2;
     }
 
-    /// Returns when a revision was first seen, in milliseconds since 1970; 0 if it is not newer
-    /// than the first sample.
+    /// Returns approximately when this member first saw a revision, in milliseconds since 1970.
+    /// Returns 0 if the revision already existed at the first sample.
     public synchronized long firstSeenMillis(long revision, long nowMillis) {
         if (size == 0 || revision <= revisions[0]) {
             return 0;

@@ -5,19 +5,21 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The latest slow requests. Any thread; other requests only cost a comparison.
+/// Keeps the most recent slow requests of a member, up to [#CAPACITY]. Thread-safe.
 public final class SlowRequests {
     public static final int CAPACITY = 256;
 
     /// Longer keys are truncated.
     public static final int KEY_BYTES_MAX = 64;
 
-    /// @param call such as `etcdserverpb.KV/Range`
-    /// @param key the beginning of the key it was about; empty if it was about none
+    /// One slow request.
+    ///
+    /// @param call the name of the method, such as `etcdserverpb.KV/Range`
+    /// @param key the beginning of the request's key; empty if it had no key
     /// @param isPrefix whether the key is truncated, or the request has more keys
-    /// @param user empty for an anonymous caller
-    /// @param beganNanos by the monotonic clock
-    /// @param status gRPC's name of the outcome
+    /// @param user the caller's name; empty for an anonymous caller
+    /// @param beganNanos when the request began, by the monotonic clock
+    /// @param status the name of the gRPC status code with which the request ended
     public record Entry(
             String call,
             Bytes key,
@@ -32,7 +34,7 @@ public final class SlowRequests {
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private long total;
 
-    /// @param slowNanos the least duration of a slow request
+    /// @param slowNanos a request that takes at least this long counts as slow
     public SlowRequests(long slowNanos) {
         this.slowNanos = slowNanos;
     }
@@ -49,12 +51,12 @@ public final class SlowRequests {
         entries.addFirst(entry);
     }
 
-    /// The newest first.
+    /// Returns a copy of the stored requests, newest first.
     public synchronized List<Entry> entries() {
         return new ArrayList<>(entries);
     }
 
-    /// The number of all slow requests so far.
+    /// Returns the number of all slow requests so far, including those that are no longer stored.
     public synchronized long total() {
         return total;
     }

@@ -1,4 +1,5 @@
-/// Recent activity of one member in bounded memory: hot keys and slow requests.
+/// Tracks a member's most requested ("hot") keys and its slow requests, in bounded memory, for
+/// operators to inspect.
 @NullMarked
 package io.althing.platform.activity;
 

@@ -17,8 +17,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import org.jspecify.annotations.Nullable;
 
-/// Enforces the part of a method's declared permission that does not depend on the request: a login,
-/// or the role root. A stream ends when its caller loses that.
+/// Refuses a gRPC call unless the caller has the access level that the method declares: a login, or
+/// the role root. It also ends an open stream when its caller loses that level. Permissions for
+/// individual keys are checked later, by the service or the store.
 public final class AccessInterceptor implements ServerInterceptor {
     private final GrpcMethodPolicy policy;
     private final Member member;
@@ -56,7 +57,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         if (member.status().leaderId() == 0) {
             decide.run();
         } else {
-            // Another member may have acknowledged a new role, or the end of auth, a moment ago.
+            // Catch up before refusing: another member may just have confirmed a new role, or that auth is off.
             member.awaitLinearizable(_ -> decide.run());
         }
         return deferred;

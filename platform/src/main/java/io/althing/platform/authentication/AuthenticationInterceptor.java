@@ -29,10 +29,12 @@ import java.time.InstantSource;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the caller of a gRPC call: by its token, in the metadata `token` or `authorization`, else
-/// by the certificate of its connection.
+/// Identifies the caller of a gRPC call. It uses the token in the metadata `token` or
+/// `authorization`. Without a token, it uses the client certificate of the connection. It also
+/// charges the call to the user's limits.
 ///
-/// While authentication is off all callers are anonymous. The store decides what a caller may do.
+/// While authentication is off, all callers are anonymous. This class does not check what a caller
+/// may do.
 public final class AuthenticationInterceptor implements ServerInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -40,20 +42,23 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
     private static final String BEARER = "Bearer ";
     private static final Context.Key<Identity> IDENTITY = Context.keyWithDefault("althing-caller", Identity.ANONYMOUS);
 
-    /// @param tokenError the error if the token is not valid
+    /// The result of authenticating a call.
+    ///
+    /// @param tokenError the error if the call's token is not valid; otherwise null
     private record Identity(Caller caller, @Nullable RequestException tokenError) {
         static final Identity ANONYMOUS = new Identity(Caller.ANONYMOUS, null);
     }
 
-    /// The client's address, which logins need.
+    /// The client's address. It is set only for login calls, which are throttled by address.
     private static final Context.Key<String> ADDRESS = Context.keyWithDefault("althing-address", "");
 
-    /// On a connection: the user that its certificate names, if certificates are accepted as
-    /// logins. The listener sets it. A token in the metadata of a call takes precedence.
+    /// The connection attribute that holds the user named in the client's certificate. The server's
+    /// listener sets it if certificates are accepted as logins. A token in the metadata of a call
+    /// takes precedence.
     public static final Attributes.Key<String> CERTIFICATE_USER = Attributes.Key.create("certificate-user");
 
-    /// With each call that a gateway makes within the process: the address of its client. Ignored
-    /// on calls from outside.
+    /// The header in which an in-process gateway passes on the address of its own client. It is
+    /// ignored on calls from outside the process.
     public static final Metadata.Key<String> FORWARDED_FOR =
             Metadata.Key.of("althing-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -70,18 +75,20 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         this.clock = clock;
     }
 
-    /// Returns the caller of the call that the current thread handles. To be called within the
-    /// handler itself, not in its callbacks.
+    /// Returns the caller of the gRPC call that the current thread is handling. Call this directly
+    /// in the handler, not in a later callback, which would see an anonymous caller.
     public static Caller currentCaller() {
         return IDENTITY.get().caller;
     }
 
-    /// Returns the client's address; empty if it is not known.
+    /// Returns the client's address during a login call. It is empty in other calls, and if the
+    /// address is not known.
     public static String clientAddress() {
         return ADDRESS.get();
     }
 
-    /// Returns the error of an invalid token, for methods that report it within their stream.
+    /// Returns the error for the current call's invalid token, or null if there is none. This is
+    /// for methods that report the error inside their stream rather than as the call's status.
     public static @Nullable RequestException tokenError() {
         return IDENTITY.get().tokenError;
     }
@@ -123,7 +130,8 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
                 next);
     }
 
-    /// Clients that have connected while authentication was off log in only after this error.
+    /// Wraps an anonymous call so that `PERMISSION_DENIED` becomes the error that asks for a login.
+    /// Clients that connected while authentication was off log in only after that error.
     private static <Q, A> ServerCall<Q, A> askingForLogin(ServerCall<Q, A> call) {
         return new ForwardingServerCall.SimpleForwardingServerCall<>(call) {
             @Override
@@ -146,13 +154,15 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         return new Identity(identity.caller.withOrigin(requestOrigin), identity.tokenError);
     }
 
-    /// Without the port. The gateway calls within the process and passes its client's address on.
+    /// Returns the client's address without the port, or an empty string if it is unknown. For a
+    /// call from the in-process gateway, this is the address of the gateway's client.
     private static String clientAddress(ServerCall<?, ?> call, Metadata headers) {
         SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
         if (remote instanceof InetSocketAddress tcp) {
             return String.valueOf(tcp.getAddress());
         }
-        // Clients on a Unix socket have no address, and must not claim one.
+        // Trust the header only on in-process calls. A client on a Unix socket must not be able to claim an
+        // address.
         String told = remote instanceof InProcessSocketAddress ? headers.get(FORWARDED_FOR) : null;
         return told == null ? "" : told;
     }

@@ -17,11 +17,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out on whose behalf the clients of one protocol act. The users are those of the cluster. A
-/// client without a login acts as the user `anonymous@PROTOCOL` if that exists, and may do nothing
-/// otherwise. What a caller may do is decided by the store: pass the caller with every read and write.
+/// Identifies the cluster user on whose behalf a client of one protocol acts. Get an instance from
+/// `ProtocolContext.authentication`.
 ///
-/// Any thread; never blocks.
+/// While authentication is on, a client without a login acts as the user `anonymous@PROTOCOL`. If
+/// that user does not exist, the client has no permissions. The store checks the permissions for
+/// keys, so pass the caller with every read and write.
+///
+/// Thread-safe. No method blocks.
 public final class ClientAuthentication {
     private final String protocol;
     private final String anonymousUser;
@@ -38,8 +41,8 @@ public final class ClientAuthentication {
         this.passwordHasher = passwordHasher;
     }
 
-    /// Returns the caller of a client without a login: [Caller#ANONYMOUS] unless authentication is on
-    /// and the protocol has a user for such clients.
+    /// Returns the caller for a client without a login. That is the user `anonymous@PROTOCOL` if
+    /// authentication is on and that user exists, and otherwise [Caller#ANONYMOUS].
     public Caller anonymous() {
         AuthState authState = member.store().auth();
         return authState.isEnabled() && authState.user(anonymousUser) != null
@@ -47,7 +50,8 @@ public final class ClientAuthentication {
                 : Caller.ANONYMOUS;
     }
 
-    /// Returns what clients without a login get while authentication is on: `none`, `roles` or `root`.
+    /// Returns the access that clients without a login have while authentication is on: `none`,
+    /// `roles` (the roles of the user `anonymous@PROTOCOL`) or `root`.
     public String anonymousAccess() {
         AuthState authState = member.store().auth();
         if (authState.user(anonymousUser) == null) {
@@ -56,15 +60,16 @@ public final class ClientAuthentication {
         return authState.permissions(anonymousUser).isRoot() ? "root" : "roles";
     }
 
-    /// Returns whether a route admits a caller now.
+    /// Returns whether a caller currently has the access level that a route requires.
     public boolean admits(RouteAccess access, Caller caller) {
         return access.check(member.store().auth(), caller) == null;
     }
 
-    /// Returns the caller if a route admits it now, and charges the request to it.
+    /// Charges a request to the caller's limits, and checks that the caller has the required access
+    /// level. Returns the caller.
     ///
-    /// @throws RequestException `UNAUTHENTICATED` without a user, `RESOURCE_EXHAUSTED` above one of
-    ///     its limits, else `PERMISSION_DENIED`
+    /// @throws RequestException `RESOURCE_EXHAUSTED` if the user exceeds a limit, `UNAUTHENTICATED`
+    ///     if a login is needed, or `PERMISSION_DENIED` if the user lacks the access level
     public Caller require(RouteAccess access, Caller caller, ClientMeter meter) {
         meter.admit(caller);
         Failure failure = access.check(member.store().auth(), caller);
@@ -75,17 +80,19 @@ public final class ClientAuthentication {
         return caller;
     }
 
-    /// Returns the advice for an operator whose clients cannot log in.
+    /// Returns a hint for error messages that tells the operator how to admit clients without a
+    /// login.
     public String howToAdmit() {
         return "admit clients without a login with `ctl auth allow-anonymous " + protocol + " ROLE`";
     }
 
-    /// Returns the user of a token, or without one the user of the connection's certificate. While
-    /// authentication is off this is [Caller#ANONYMOUS]. Without both it is [#anonymous].
+    /// Returns the caller that a token identifies. Without a token, returns the user of the
+    /// connection's certificate. Without either, returns [#anonymous]. While authentication is off,
+    /// always returns [Caller#ANONYMOUS].
     ///
-    /// @param token as a login over etcd's API returned it; null for none
-    /// @param certificateUser empty for none
-    /// @throws RequestException if the token is not valid (any more)
+    /// @param token a token from a login through etcd's API; null if the client sent none
+    /// @param certificateUser the user in the client's certificate; empty if there is none
+    /// @throws RequestException if the token is invalid or has expired
     public Caller caller(@Nullable String token, String certificateUser) {
         AuthState authState = member.store().auth();
         if (!authState.isEnabled()) {
@@ -100,17 +107,21 @@ public final class ClientAuthentication {
         };
     }
 
-    /// Compares a password with that of a user, as of now. If it is correct, [Caller#of] the user
-    /// acts on this connection. Repeated wrong passwords from one address are delayed for all
-    /// protocols together.
+    /// Checks a user's password against the latest state of the cluster. If it is correct, use
+    /// [Caller#of] the user as the caller for the connection. After repeated wrong passwords from
+    /// one address, further attempts are refused for a while.
     ///
-    /// @param address IP address of the client, without a port
-    /// @param reply called once, on another thread or within the call
+    /// @param address the IP address of the client, without a port
+    /// @param reply is called once with the result, either on another thread or before this method
+    ///     returns
     public void checkPassword(String user, String address, String password, Consumer<Outcome<PasswordCheck>> reply) {
         checkPassword(user, address, password, _ -> false, reply);
     }
 
-    /// @param isKnown says whether the password is known to fit a hash
+    /// Checks a password, and skips the expensive comparison if it is already known to match.
+    ///
+    /// @param isKnown receives the user's password hash, and returns whether the password is known
+    ///     to match it
     void checkPassword(
             String user,
             String address,

@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Passwords that wait to be hashed. Addresses take turns, so a flood from one of them delays the login of
-/// another by one hash. Any thread; the lock guards all fields.
+/// A bounded queue of password hashing tasks. It serves client addresses in turn, so a flood of
+/// logins from one address delays a login from another address by only one hash. Thread-safe.
 final class HashingQueue {
     @Limit(of = "logins from one address that wait for their password to be compared", beyond = "try later")
     static final int ADDRESS_WAITING_MAX = 256;
@@ -22,7 +22,10 @@ final class HashingQueue {
     @GuardedBy("this")
     private int waiting;
 
-    /// @throws RejectedExecutionException if too many wait
+    /// Adds a task for a client address.
+    ///
+    /// @throws RejectedExecutionException if too many tasks are waiting, in total or for this
+    ///     address
     synchronized void add(String address, Runnable task) {
         ArrayDeque<Runnable> own = byAddress.getOrDefault(address, new ArrayDeque<>());
         if (waiting >= WAITING_MAX || own.size() >= ADDRESS_WAITING_MAX) {
@@ -33,7 +36,7 @@ final class HashingQueue {
         waiting++;
     }
 
-    /// Returns the next task, of which there must be one.
+    /// Removes and returns the next task. The queue must not be empty.
     synchronized Runnable remove() {
         var first = byAddress.pollFirstEntry();
         Runnable task = first.getValue().remove();

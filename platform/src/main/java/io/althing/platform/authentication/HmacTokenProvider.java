@@ -16,17 +16,19 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// Tokens that are signed with a key of the cluster. A token has its user, the password it was
-/// issued for, and its expiry; every member can verify it.
+/// Issues and verifies tokens that are signed with a secret key of the cluster, so that every
+/// member can verify them. A token contains the user's name, the revision of the user's password,
+/// and its expiry.
 ///
-/// Unlike etcd's simple tokens these need no memory and remain valid after restarts; like its JWTs
-/// they are not extended by use. A token becomes invalid when the password changes, the user is
-/// deleted, or authentication is disabled.
+/// Unlike etcd's simple tokens, these tokens need no memory and remain valid after restarts. Like
+/// etcd's JWTs, they are not extended by use. A token becomes invalid when the password changes,
+/// the user is deleted, or authentication is disabled.
 public final class HmacTokenProvider implements TokenProvider {
     private static final String ALGORITHM = "HmacSHA256";
     private static final int SIGNATURE_BYTES = 32;
 
-    /// The part in front of the signature: expiry, and a fingerprint of the password's hash.
+    /// The offset of the user's name in a token. The expiry and the revision of the password come
+    /// before the name, and the signature follows it.
     private static final int NAME_AT = 2 * Long.BYTES;
 
     private final InstantSource clock;

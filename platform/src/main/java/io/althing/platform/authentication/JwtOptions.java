@@ -4,9 +4,11 @@ import java.security.Key;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How JSON Web Tokens are signed: with keys that all members share, and other issuers of tokens.
+/// The settings for signing and verifying JSON Web Tokens. All members, and any other issuers of
+/// tokens, must use the same keys.
 ///
-/// @param signing null if this member only verifies tokens
+/// @param signing the key that signs tokens; null if this member only verifies tokens
+/// @param verifying the public key or the shared secret that verifies tokens
 /// @param life how long a token is valid
 public record JwtOptions(Method method, @Nullable Key signing, Key verifying, Duration life) {
 

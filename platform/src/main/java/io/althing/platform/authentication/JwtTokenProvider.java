@@ -23,11 +23,13 @@ import java.util.Base64;
 import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
-/// JSON Web Tokens with etcd's claims: `username`, `revision` (of users and roles at that time) and
-/// `exp`. As in etcd, any change of users or roles invalidates older tokens.
+/// Issues and verifies JSON Web Tokens with etcd's claims: `username`, `exp` and `revision`, which
+/// is the revision of users and roles when the token was issued. As in etcd, any change of users or
+/// roles invalidates older tokens.
 ///
-/// Only the configured algorithm is accepted. A token's own statement is compared with it, never
-/// used: otherwise a public key could serve as a secret, or a token could do without a signature.
+/// Tokens are always verified with the configured algorithm, and their `alg` header must match it.
+/// If the header chose the algorithm, an attacker could sign with the public key as an HMAC secret,
+/// or omit the signature.
 public final class JwtTokenProvider implements TokenProvider {
     private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
     private static final Base64.Decoder DECODER = Base64.getUrlDecoder();
@@ -96,7 +98,7 @@ public final class JwtTokenProvider implements TokenProvider {
         } catch (IllegalArgumentException | JsonParseException _) {
             return null;
         } catch (GeneralSecurityException _) {
-            // Some algorithms report a malformed signature like this.
+            // Some algorithms throw for a malformed signature instead of returning false.
             return null;
         }
     }
@@ -122,7 +124,8 @@ public final class JwtTokenProvider implements TokenProvider {
                 && value.getAsJsonPrimitive().isNumber();
     }
 
-    /// A token without an expiry is not valid.
+    /// Returns whether the claims `exp` and `nbf` allow the token now. A token without `exp` is not
+    /// valid.
     private boolean isNow(JsonObject claims) {
         double now = clock.instant().getEpochSecond();
         return isNumber(claims, "exp")

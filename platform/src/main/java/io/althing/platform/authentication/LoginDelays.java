@@ -4,22 +4,26 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/// Delays logins after wrong passwords, by user and address: guessing becomes slow and costs no
-/// hashing. Clients at other addresses are not delayed.
+/// Tracks wrong passwords for each pair of user and address, and blocks further attempts for a
+/// growing time. That makes guessing slow, and blocked attempts cost no hashing. The same user at
+/// another address is not affected.
 ///
-/// Used only by the thread that compares passwords, so that guesses in parallel count one by one.
+/// Not thread-safe. Only the thread that compares passwords uses it, so parallel guesses are
+/// counted one by one.
 final class LoginDelays {
-    /// Wrong passwords in a row without a delay, for typing errors.
+    /// After this many wrong passwords in a row, the delays begin. The first attempts are free, to
+    /// allow for typing errors.
     static final int FREE_ATTEMPTS = 5;
 
     static final long DELAY_NANOS_MIN = 250_000_000L;
 
-    /// Limited, because other users may log in from the same address.
+    /// The longest delay. It is short, because legitimate clients may share the attacker's address.
     static final long DELAY_NANOS_MAX = 8_000_000_000L;
 
     static final long FORGET_NANOS = 600_000_000_000L;
 
-    /// To remove an entry a guesser needs as many hashes, which takes hours.
+    /// The maximum number of tracked pairs of user and address. To evict its own entry, an attacker
+    /// needs this many failed logins, each of which costs a hash.
     private static final int KNOWN_MAX = 10_000;
 
     private record LoginSource(String user, String address) {}

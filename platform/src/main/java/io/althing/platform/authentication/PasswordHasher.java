@@ -11,36 +11,40 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Hashes passwords. This takes long on purpose, and therefore has one separate thread and a short
-/// queue: a flood of logins delays only logins.
+/// Hashes and verifies passwords with bcrypt, which is slow on purpose. The work runs on one
+/// dedicated thread with a bounded queue, so a flood of logins delays only other logins.
+/// Thread-safe.
 public final class PasswordHasher implements AutoCloseable {
-    /// A longer name is neither queued nor remembered, unless such a user exists.
+    /// A login with a longer user name is refused at once unless that user exists. This bounds the
+    /// memory of the queue and of [LoginDelays].
     private static final int NAME_LENGTH_MAX = 256;
 
-    /// The length that bcrypt uses; more characters would have no effect.
+    /// The maximum length of a password in UTF-8. bcrypt would ignore any further bytes.
     @Limit(of = "password", unit = Limit.Unit.BYTES)
     public static final int BYTES_MAX = 72;
 
-    /// The result of a comparison.
+    /// The result of checking a password.
     public enum PasswordCheck {
         CORRECT,
         WRONG,
-        /// Not compared, because of too many wrong passwords before.
+        /// The password was not checked, because there were too many wrong passwords before.
         THROTTLED
     }
 
     private final int cost;
     private final HashingQueue queue = new HashingQueue();
 
-    /// Has one task for each one in the queue.
+    /// The hashing thread. It gets one task for each entry of `queue`, and that task runs whichever
+    /// entry is next.
     private final ExecutorService hashExecutor;
 
     private final LoginDelays delays;
 
-    /// Compared if there is no such user: the refusal then takes as long as for a wrong password.
+    /// The hash to compare with if the user does not exist, so that the refusal takes as long as
+    /// for a wrong password.
     private final String placeholderHash;
 
-    /// @param cost the binary logarithm of the work, 4 to 31
+    /// @param cost bcrypt's cost factor, 4 to 31; each step doubles the work
     public PasswordHasher(int cost, ThreadFactory threads) {
         this.cost = cost;
         this.delays = new LoginDelays(System::nanoTime);
@@ -49,6 +53,8 @@ public final class PasswordHasher implements AutoCloseable {
         this.hashExecutor = Executors.newSingleThreadExecutor(threads);
     }
 
+    /// Hashes a password in the background, and passes the hash to `then` on the hashing thread.
+    ///
     /// @throws RejectedExecutionException if the queue is full
     public void hash(String password, Consumer<String> then) {
         execute(
@@ -57,16 +63,21 @@ public final class PasswordHasher implements AutoCloseable {
                         .hashToString(cost, password.toCharArray())));
     }
 
-    /// @param hash empty if there is no such user, or one without a password
+    /// Checks a password against a hash in the background.
+    ///
     /// @param address the client's IP address
-    /// @param then called on another thread, or within the call
+    /// @param hash the user's password hash; empty if the user does not exist or has no password
+    /// @param then is called with the result, either on the hashing thread or before this method
+    ///     returns
     /// @throws RejectedExecutionException if the queue is full
     public void verify(String user, String address, String password, String hash, Consumer<PasswordCheck> then) {
         verify(user, address, password, hash, _ -> false, then);
     }
 
-    /// @param isKnown says whether the password is known to fit a hash. That saves the work, but not the delay
-    ///     after wrong passwords
+    /// Checks a password, and skips bcrypt if the password is already known to match. The delay
+    /// after wrong passwords still applies.
+    ///
+    /// @param isKnown receives the hash, and returns whether the password is known to match it
     void verify(
             String user,
             String address,
@@ -108,7 +119,7 @@ public final class PasswordHasher implements AutoCloseable {
         return password.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX;
     }
 
-    /// Whether a text is a hash of bcrypt.
+    /// Returns whether a text has the format of a bcrypt hash.
     public static boolean isHash(String text) {
         try {
             BCrypt.Version.VERSION_2A.parser.parse(text.getBytes(StandardCharsets.UTF_8));

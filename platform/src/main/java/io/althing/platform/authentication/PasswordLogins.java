@@ -17,28 +17,33 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Passwords that clients send with every request, or on many connections. Comparing one takes long
-/// on purpose, so a correct one is remembered until the user gets another. Any thread.
+/// A cache of successful password checks, for clients that send their password with every request
+/// or on many connections. bcrypt is slow on purpose, so a correct password is remembered until the
+/// user's password changes. Thread-safe.
 ///
-/// The first login from each address waits for its turn like any other. If a remembered password were
-/// accepted at once, an address that is delayed for wrong ones could go on guessing at full speed.
+/// The first login from each address still goes through the queue and the throttling of
+/// [PasswordHasher]. If a cached password were accepted at once, an address that is throttled for
+/// wrong passwords could go on guessing at full speed.
 public final class PasswordLogins {
     private static final int SALT_BYTES = 32;
     private static final int LOGINS_MAX = 50_000;
 
     private record Attempt(Bytes digest, String address) {}
 
-    /// @param passwordHash of the user at that time
+    /// A running or successful password check.
+    ///
+    /// @param passwordHash the user's password hash when the check began
     private record Login(String passwordHash, CompletableFuture<Outcome<PasswordCheck>> result) {}
 
     private final Member member;
     private final ClientAuthentication authentication;
     private final byte[] salt = new byte[SALT_BYTES];
 
-    /// Wrong passwords are not kept.
+    /// The running and the successful checks. Failed checks are removed.
     private final Map<Attempt, Login> logins = new ConcurrentHashMap<>();
 
-    /// The hash that a digest of user and password fits.
+    /// Maps the digest of a user and a correct password to the bcrypt hash that the password
+    /// matched.
     private final Map<Bytes, String> hashes = new ConcurrentHashMap<>();
 
     public PasswordLogins(Member member, ClientAuthentication authentication) {
@@ -47,9 +52,10 @@ public final class PasswordLogins {
         new SecureRandom().nextBytes(salt);
     }
 
-    /// Does what [ClientAuthentication#checkPassword] does.
+    /// Checks a password like [ClientAuthentication#checkPassword], but answers from the cache if
+    /// possible.
     ///
-    /// @param address IP address of the client
+    /// @param address the IP address of the client
     public void check(String user, String password, String address, Consumer<Outcome<PasswordCheck>> then) {
         if (logins.size() > LOGINS_MAX) {
             logins.clear();

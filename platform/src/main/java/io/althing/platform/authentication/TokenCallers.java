@@ -20,8 +20,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/// Finds the user of a client that sends the same token with each request: that of a login, or
-/// `user:password`. Any thread; never blocks.
+/// Identifies the caller of an HTTP request by the credential that comes with each request. The
+/// credential, called the token here, is either a login token or `user:password`. Thread-safe. No
+/// method blocks.
 public final class TokenCallers {
     private static final String BASIC = "Basic ";
     private static final String BEARER = "Bearer ";
@@ -36,11 +37,11 @@ public final class TokenCallers {
         this.logins = new PasswordLogins(member, authentication);
     }
 
-    /// Returns a route of the client port whose handler gets only the callers that it admits. Others get an
-    /// error as plain text.
+    /// Creates a route on the client port that authenticates each request and enforces `access`.
+    /// The handler is called only for admitted callers; others get an error as plain text.
     ///
-    /// @param token reads the token of a request, as [#token] does
-    /// @param handler can run on another thread than the event loop
+    /// @param token extracts the token from the request's headers; [#token] is the usual choice
+    /// @param handler may run on a thread other than the event loop
     public HttpRoute route(
             String method,
             String path,
@@ -63,8 +64,9 @@ public final class TokenCallers {
         });
     }
 
-    /// Returns the token in the header `Authorization`: by itself, after `Bearer`, or as the user and the
-    /// password of `Basic`. Empty for none.
+    /// Extracts the token from the `Authorization` header. The header may hold the token alone or
+    /// after `Bearer`. For `Basic`, the result is `user:password`. Returns an empty string if there
+    /// is no such header.
     public static String token(HttpHeaders headers) {
         String authorization = headers.get(HttpHeaderNames.AUTHORIZATION, "");
         if (!authorization.startsWith(BASIC)) {
@@ -74,17 +76,18 @@ public final class TokenCallers {
             return new String(
                     Base64.getDecoder().decode(authorization.substring(BASIC.length())), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException _) {
-            // It is refused like any other token that is not valid.
+            // Return the malformed header as it is. It is then refused like any other invalid token.
             return authorization;
         }
     }
 
-    /// Returns the user, or without a token that of the connection's certificate, if the route admits it.
+    /// Identifies the caller, and checks that it has the required access level. Without a token,
+    /// the caller is the user of the connection's certificate, or anonymous.
     ///
-    /// @param token empty for none
-    /// @return fails with a [RequestException]: `UNAUTHENTICATED` if the token is not valid,
-    ///     `RESOURCE_EXHAUSTED` after too many wrong passwords, `UNAVAILABLE` without a leader, or as
-    ///     [ClientAuthentication#require]
+    /// @param token the request's token; empty if it has none
+    /// @return the caller. The future fails with a [RequestException]: `UNAUTHENTICATED` if the
+    ///     token is not valid, `RESOURCE_EXHAUSTED` after too many wrong passwords, `UNAVAILABLE`
+    ///     without a leader, or an error of [ClientAuthentication#require]
     public CompletableFuture<Caller> find(RouteAccess access, String token, ClientConnection client) {
         return identify(token, client.address(), client.certificateUser())
                 .thenApply(caller -> authentication.require(access, caller, client.meter()));

@@ -6,15 +6,19 @@ import io.althing.store.auth.User;
 
 /// Issues and verifies tokens, which clients send instead of a password.
 public interface TokenProvider {
-    /// The result of a check.
+    /// The result of verifying a token.
     sealed interface Verification {
         record Valid(String user) implements Verification {}
 
-        /// @param error for the client, which then requests another token
+        /// The token is not valid.
+        ///
+        /// @param error the error to send to the client, which should then log in again
         record Invalid(RequestException error) implements Verification {}
     }
 
-    /// @throws RequestException if this member issues no tokens
+    /// Issues a token for a user who has just logged in.
+    ///
+    /// @throws RequestException if this member is configured only to verify tokens
     String issue(AuthState authState, User user);
 
     Verification verify(AuthState authState, String token);

@@ -13,19 +13,23 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the passes of one controller for one term. Belongs to the scheduler, except for [#wake].
+/// Drives one controller for one leadership term: decides when to run a pass, and backs off after
+/// failures. Only the scheduler's thread may use it, except for [#wake].
 final class ControlLoop {
     private static final System.Logger LOG = System.getLogger(ControlLoop.class.getName());
     private static final long FIRST_BACK_OFF_MILLIS = 250;
     private static final long BACK_OFF_MILLIS_MAX = 10_000;
 
-    /// A change of leader causes some failures; more of them in a row are logged.
+    /// The number of consecutive failures at which logging begins. A few failures are normal during
+    /// a change of leader.
     private static final int SILENT_FAILURES = 4;
 
-    /// The cluster's time can differ from that of the scheduler, so a long wait is computed again.
+    /// The longest wait before the controller is asked again when it has work. The cluster's time
+    /// can drift from the scheduler's clock, so long waits must be recomputed.
     private static final long WAIT_MILLIS_MAX = 60_000;
 
-    /// While a jump of the clocks is held back, the cluster's time can take it at any moment.
+    /// The longest wait while the cluster's time lags behind after a jump of the clocks. The
+    /// cluster's time can then catch up at any moment.
     private static final long HELD_WAIT_MILLIS_MAX = 1_000;
 
     private final ControllerSpec spec;
@@ -45,7 +49,8 @@ final class ControlLoop {
     private boolean isConfirmed;
     private int failures;
 
-    /// @param isInTerm returns whether this member still leads in the term of this loop, as far as it knows
+    /// @param isInTerm returns whether this member, as far as it knows, is still the leader in
+    ///     `term`
     ControlLoop(
             ControllerSpec spec,
             ControllerEnvironment environment,
@@ -111,8 +116,10 @@ final class ControlLoop {
                         context));
     }
 
-    /// Another member may lead without this one knowing it, and may have changed the state. A read barrier
-    /// succeeds only with a majority, and applies all that was committed (Raft thesis, section 6.4).
+    /// Confirms that this member is still the leader, if the controller's placement requires that.
+    /// Another member may have become leader and changed the state without this one knowing. The
+    /// read barrier succeeds only with a majority, and waits until all committed entries are
+    /// applied (Raft thesis, section 6.4).
     private CompletableFuture<Boolean> confirmLeadership() {
         boolean isNeeded =
                 spec.placement() == Placement.LEADER || spec.placement() == Placement.LEADER_PROPOSING && !isConfirmed;
@@ -133,7 +140,7 @@ final class ControlLoop {
         boolean isHeld = environment.member().clockStatus().behindMillis() > 0;
         long waitMillis = isHeld ? Math.min(nextMillis, HELD_WAIT_MILLIS_MAX) : nextMillis;
         long dueNanos = context.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMillis);
-        // A timer that is too early costs less than a new one for each change.
+        // Keep an existing timer that fires earlier. An early wake-up costs less than a new timer for each change.
         if (timer == null || dueNanos - timerNanos < 0) {
             if (timer != null) {
                 timer.cancel();

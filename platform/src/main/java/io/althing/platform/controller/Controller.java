@@ -3,41 +3,54 @@ package io.althing.platform.controller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/// Background work of a feature. A controller is level-triggered: each pass compares the state with
-/// what should be and acts on the difference, so a pass may come at any time and none is needed twice.
+/// A background task of a feature, in the style of a Kubernetes controller. Each call of
+/// [#reconcile], called a pass, compares the current state with the desired state and acts on the
+/// difference. A pass must therefore be safe to run at any time, and must not rely on seeing each
+/// individual change.
 ///
-/// Passes do not overlap. One follows the start, a change in a watched range, [ControllerContext#wake],
-/// and the time that the last one asked for. All methods run on the scheduler of the context, need no
-/// locks, and must not block. An object serves one term, and keeps nothing that the next leader needs.
+/// A pass runs:
+///
+/// - when the controller starts;
+/// - after a change in a range that the controller watches;
+/// - after [ControllerContext#wake];
+/// - when the delay that the previous pass returned has elapsed.
+///
+/// Passes never overlap. All methods run on the scheduler of the [ControllerContext], so they need
+/// no locks, and must not block. A controller at the leader is created anew for each term, so it
+/// must store in the replicated state whatever the next leader needs.
 public interface Controller {
-    /// As a number of milliseconds: until something wakes the controller.
+    /// The delay that means: do not run again until something wakes the controller.
     long IDLE = Long.MAX_VALUE;
 
-    /// Returns in how many milliseconds there is work, by this member's own state: 0 or less for a pass
-    /// now, or [#IDLE]. It runs at each wake-up and spares a pass its confirmation, so it must be cheap.
+    /// Returns the number of milliseconds until there is work, judged by this member's local state.
+    /// A result of 0 or less starts a pass now; [#IDLE] waits for the next wake-up.
+    ///
+    /// This method runs at every wake-up, so it must be cheap. Override it to avoid needless
+    /// passes, each of which may have to confirm leadership with a majority.
     ///
     /// @param nowMillis the cluster's time
     default long waitMillis(long nowMillis) {
         return 0;
     }
 
-    /// Does a bounded amount of work.
+    /// Runs one pass, which should do a bounded amount of work. If the pass fails, it is retried
+    /// after 250 ms. That delay doubles with each further failure, up to 10 s.
     ///
-    /// @param nowMillis the cluster's time before leadership was confirmed
-    /// @return after how many milliseconds the next pass follows at the latest, or [#IDLE]. After a failure
-    ///     it follows in 250 ms, and twice as late each time, up to 10 s
+    /// @param nowMillis the cluster's time, taken before leadership was confirmed
+    /// @return the maximum number of milliseconds until the next pass, or [#IDLE]
     CompletionStage<Long> reconcile(long nowMillis);
 
-    /// Releases what the controller holds, because its term is over or the member stops. No task of its
-    /// context runs afterwards.
+    /// Releases the controller's resources when its term is over or the member stops. No task of
+    /// its context runs afterwards.
     default void close() {}
 
-    /// Returns the result of a pass that has nothing to wait for.
+    /// Returns a completed result for [#reconcile], with the next pass in `millis` milliseconds.
     static CompletionStage<Long> next(long millis) {
         return CompletableFuture.completedFuture(millis);
     }
 
-    /// Returns the milliseconds until a time, or [#IDLE] for [Long#MAX_VALUE].
+    /// Returns the milliseconds from `nowMillis` until `dueMillis`, or [#IDLE] if `dueMillis` is
+    /// [Long#MAX_VALUE].
     static long until(long dueMillis, long nowMillis) {
         return dueMillis == Long.MAX_VALUE ? IDLE : dueMillis - nowMillis;
     }

@@ -29,12 +29,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/// What one [Controller] uses instead of threads, clocks and sockets, so that the simulator can run it.
+/// Gives one [Controller] its access to the state, the clock, timers and other threads. A
+/// controller must use this context instead of its own threads, clocks and sockets, so that the
+/// simulator can run it.
 ///
-/// All futures complete on the controller's scheduler, and never once the controller is closed. Only
-/// [#wake] and [#execute] may be called from other threads.
+/// The returned futures complete on the controller's scheduler. Once the controller is closed, they
+/// never complete. Only [#wake] and [#execute] may be called from other threads.
 public final class ControllerContext implements Executor {
-    /// The caller of all that controllers write.
+    /// The caller on whose behalf controllers write. It has all permissions.
     public static final Caller MEMBER = Caller.of(User.ROOT);
 
     private final ControllerEnvironment environment;
@@ -51,26 +53,29 @@ public final class ControllerContext implements Executor {
         this.onFailure = onFailure;
     }
 
-    /// Returns the member, for leases and for the health of the others. Its callbacks run on other threads:
-    /// see [#ask].
+    /// Returns the member, for example to manage leases. The member runs callbacks on other
+    /// threads; use [#ask] to get the result on the scheduler.
     public Member member() {
         return environment.member();
     }
 
-    /// Returns the term in which this controller's member leads; 0 for a controller of every member. A write
-    /// of a replaced leader is forwarded to the new one, so an operation that must not outlive its sender's
-    /// term carries this, and is compared with [io.althing.store.module.Workspace#term].
+    /// Returns the Raft term in which this member is the leader, or 0 for a controller that runs at
+    /// every member.
+    ///
+    /// A write from a deposed leader is forwarded to the new leader, and can still be applied. To
+    /// prevent that, put this term into the operation, and compare it with
+    /// [io.althing.store.module.Workspace#term] at apply.
     public long term() {
         return term;
     }
 
-    /// Returns the settings, or the interface to the outside world, that the feature has provided at its
-    /// start, or its workload in the simulator.
+    /// Returns the object of this type that the feature provided at its start, such as its settings
+    /// or its client for another system. In the simulator, the workload provides the object.
     public <T> T provided(Class<T> type) {
         return type.cast(environment.provided().apply(type));
     }
 
-    /// Returns the cluster's time since 1970.
+    /// Returns the cluster's time, in milliseconds since 1970.
     public long nowMillis() {
         return member().clusterClock().millis();
     }
@@ -83,18 +88,21 @@ public final class ControllerContext implements Executor {
         return environment.random();
     }
 
-    /// Reads this member's own state. The result must not hold the state or a row of it.
+    /// Reads this member's local state, which may be stale; see [#catchUp]. The state is valid only
+    /// during `read`, so the result must not refer to it or to one of its rows.
     public <T> T read(StateMachineModule stateMachine, Function<KeyspaceView, T> read) {
         return OwnState.read(member(), stateMachine.number(), read);
     }
 
-    /// Replicates an operation with all permissions. The future fails if it is refused, or its outcome is
-    /// unknown.
+    /// Proposes an operation with all permissions. The future fails if the operation is refused, or
+    /// if its outcome is unknown.
     public <O> CompletableFuture<ModuleResponse> write(TypedStateMachine<O> stateMachine, O operation) {
         return await(ModuleRequests.send(member(), stateMachine.command(MEMBER, operation)));
     }
 
-    /// Returns the result of a method of [#member], such as `ask(reply -> member().keepAlive(id, reply))`.
+    /// Adapts a callback-style method of [#member] to a future that completes on the scheduler. For
+    /// example: `ask(reply -> member().keepAlive(id, reply))`. The future fails if the cluster is
+    /// unavailable.
     public <T> CompletableFuture<T> ask(Consumer<Consumer<Outcome<T>>> request) {
         var result = new CompletableFuture<T>();
         request.accept(outcome -> execute(() -> {
@@ -114,19 +122,22 @@ public final class ControllerContext implements Executor {
                         : new Outcome.Answered<>(health))));
     }
 
-    /// Completes once this member has applied all that was committed before this call, which a majority
-    /// must confirm. The next [#read] is then linearizable.
+    /// Returns a future that completes once this member has applied everything that was committed
+    /// before this call. That needs a confirmation from a majority. A [#read] afterwards is
+    /// linearizable.
     public CompletableFuture<?> catchUp() {
         return this.<StoreView>ask(member()::awaitLinearizable);
     }
 
-    /// Wakes the controller after each change of a range, until it is closed.
+    /// Wakes the controller whenever a key in the range changes, until the controller is closed.
     public void watch(StateMachineModule stateMachine, KeyRange range) {
         follow(stateMachine, range, revision() + 1, ChangeFeed.waking(wake, this::revision));
     }
 
-    /// Passes the changes of a range to a listener on the scheduler, until the controller is closed. For
-    /// a controller that cannot afford to read all of its state in each pass.
+    /// Passes the changes of a range to a listener on the scheduler, until the controller is
+    /// closed. Use this if it is too expensive to read the whole state in each pass.
+    ///
+    /// @param from the first revision to report
     public void follow(StateMachineModule stateMachine, KeyRange range, long from, ChangeFeed.Listener listener) {
         var guarded = new ChangeFeed.Listener() {
             @Override
@@ -142,7 +153,7 @@ public final class ControllerContext implements Executor {
                 return revision[0];
             }
         };
-        // Not this executor: a watcher that is closed needs one more task to release itself.
+        // Bypass execute(), which drops tasks after close. A closed watcher needs one more task to release itself.
         Executor executor = task -> environment.scheduler().execute(() -> attempt(task));
         feeds.add(new ChangeFeed(member().store().watches(stateMachine.number()), executor, range, from, guarded));
     }
@@ -151,12 +162,13 @@ public final class ControllerContext implements Executor {
         return member().store().revision();
     }
 
-    /// Causes a pass soon. Any thread.
+    /// Requests a pass soon. May be called from any thread.
     public void wake() {
         wake.run();
     }
 
-    /// Runs a task on the scheduler. Any thread.
+    /// Runs a task on the scheduler, unless the controller is closed. May be called from any
+    /// thread.
     @Override
     public void execute(Runnable task) {
         environment.scheduler().execute(() -> runIfOpen(task));
@@ -167,12 +179,13 @@ public final class ControllerContext implements Executor {
         return environment.scheduler().schedule(TimeUnit.MILLISECONDS.toNanos(delayMillis), () -> runIfOpen(task));
     }
 
-    /// Returns the result of I/O on the scheduler.
+    /// Returns a future with the outcome of `stage` that completes on the scheduler. Use it for
+    /// asynchronous I/O.
     public <T> CompletableFuture<T> await(CompletionStage<T> stage) {
         return stage.toCompletableFuture().whenCompleteAsync((_, _) -> {}, this);
     }
 
-    /// Like [#await], but fails with a [TimeoutException] after a while.
+    /// Works like [#await], but fails with a [TimeoutException] after `timeoutMillis`.
     public <T> CompletableFuture<T> await(CompletionStage<T> stage, long timeoutMillis) {
         CompletableFuture<T> result = await(stage);
         Cancellable timer = schedule(
@@ -182,7 +195,8 @@ public final class ControllerContext implements Executor {
         return result.whenComplete((_, _) -> timer.cancel());
     }
 
-    /// Runs what blocks or takes long on another thread, and returns its result on the scheduler.
+    /// Runs a blocking or slow task on another thread. The returned future completes on the
+    /// scheduler.
     public <T> CompletableFuture<T> offload(Callable<T> task) {
         var result = new CompletableFuture<T>();
         environment.blocking().execute(() -> {

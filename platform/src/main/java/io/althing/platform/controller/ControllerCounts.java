@@ -2,7 +2,8 @@ package io.althing.platform.controller;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/// What one controller has done at this member, over all terms. Any thread may read it.
+/// The metrics of one controller at this member, accumulated over all terms. Any thread may read
+/// them.
 final class ControllerCounts {
     final LongAdder passes = new LongAdder();
     final LongAdder failures = new LongAdder();

@@ -8,12 +8,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/// Everything outside of controllers that they use. The simulator provides its own.
+/// The dependencies through which controllers reach the outside world. The simulator supplies
+/// deterministic replacements.
 ///
 /// @param scheduler runs the controllers
-/// @param blocking runs what may block
-/// @param provided returns the settings or the I/O of a type
-/// @param onDefect receives the name of a controller and an exception that no fault outside of it explains
+/// @param blocking runs tasks that may block
+/// @param provided returns the object of a type, for [ControllerContext#provided]
+/// @param onDefect is called with a controller's name and an exception that indicates a bug, as
+///     opposed to a failed request, an I/O error or a timeout
 public record ControllerEnvironment(
         Member member,
         SerialScheduler scheduler,

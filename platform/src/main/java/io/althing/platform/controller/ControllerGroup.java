@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Runs controllers on one scheduler. It creates those of the leader when this member begins to lead,
-/// and closes them when that term is over.
+/// Runs a set of controllers on one scheduler. It creates the leader's controllers when this member
+/// becomes leader, and closes them when that term is over. The other controllers run all the time.
 public final class ControllerGroup {
     static final long TERM_CHECK_NANOS = 100_000_000;
     private static final long NO_TERM = -1;
 
-    /// Never changes after the start.
+    /// The metrics of each controller, by name. The map itself does not change after the start.
     final Map<String, ControllerCounts> counts = new LinkedHashMap<>();
 
     private final ControllerEnvironment environment;
@@ -24,10 +24,11 @@ public final class ControllerGroup {
 
     private final AtomicBoolean isCheckPending = new AtomicBoolean();
 
-    /// Written by the scheduler only.
+    /// The term for which the leader's controllers are running, or [#NO_TERM]. Only the scheduler
+    /// writes it.
     private volatile long term = NO_TERM;
 
-    // Used by the scheduler only, as all fields below.
+    // Only the scheduler uses the following fields.
     private final List<ControlLoop> ofMember = new ArrayList<>();
     private final List<ControlLoop> ofLeader = new ArrayList<>();
     private boolean isClosed;
@@ -38,12 +39,14 @@ public final class ControllerGroup {
         specs.forEach(spec -> counts.put(spec.name(), new ControllerCounts()));
     }
 
-    /// Starts a group that checks the term on its own scheduler. Any thread.
+    /// Starts a group that checks every 100 ms, on its own scheduler, whether this member is the
+    /// leader. May be called from any thread.
     public static ControllerGroup start(ControllerEnvironment environment, List<ControllerSpec> specs) {
         return start(environment, specs, ControllerGroup::checkTermRepeatedly);
     }
 
-    /// Starts a group whose owner calls [#pollTerm], so that its thread sleeps while nothing changes. Any thread.
+    /// Starts a group that relies on its owner to call [#pollTerm], so that its own thread sleeps
+    /// while nothing changes. May be called from any thread.
     static ControllerGroup startPolled(ControllerEnvironment environment, List<ControllerSpec> specs) {
         return start(environment, specs, ControllerGroup::checkTerm);
     }
@@ -58,7 +61,8 @@ public final class ControllerGroup {
         return group;
     }
 
-    /// Wakes the scheduler if the group runs for another term than the status has. Any thread.
+    /// Makes the scheduler start or stop the leader's controllers if `status` shows that the
+    /// leadership has changed. May be called from any thread.
     void pollTerm(Member.MemberStatus status) {
         if (leadingTerm(status) != term && isCheckPending.compareAndSet(false, true)) {
             environment.scheduler().execute(() -> {
@@ -82,7 +86,7 @@ public final class ControllerGroup {
         }
     }
 
-    /// Returns the term in which this member leads, as far as it knows.
+    /// Returns the term in which this member believes to be the leader, or [#NO_TERM].
     private long leadingTerm() {
         return leadingTerm(environment.member().status());
     }
@@ -117,7 +121,7 @@ public final class ControllerGroup {
         loops.clear();
     }
 
-    /// Closes all controllers. Only on the scheduler.
+    /// Closes all controllers. Must run on the scheduler.
     void close() {
         isClosed = true;
         end(ofLeader);

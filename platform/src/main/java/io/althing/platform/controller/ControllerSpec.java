@@ -10,20 +10,23 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/// Where a [Controller] runs, and how it is created.
+/// Declares a [Controller]: at which members it runs, and how it is created.
 ///
-/// @param name for logs and metrics, such as `due-messages`
+/// @param name the name in logs and metrics, such as `due-messages`
+/// @param create creates the controller; for a controller at the leader, it is called again in each
+///     term
 public record ControllerSpec(String name, Placement placement, Function<ControllerContext, Controller> create) {
     public enum Placement {
-        /// At the leader. Before each pass a majority confirms that it still leads, and it has applied all
-        /// that was committed. So a pass never acts on the outside world for a state that is out of date.
+        /// Runs at the leader. Before each pass, a majority confirms that this member is still the
+        /// leader, and the member applies everything that was committed. So a pass starts from
+        /// up-to-date state. Use this for controllers that act on the outside world.
         LEADER,
 
-        /// At the leader, with one confirmation for the term: for a controller that only proposes
-        /// operations, which the state machine checks again.
+        /// Runs at the leader, but confirms leadership only once per term. Use this for a
+        /// controller that only proposes operations, which the state machine validates again.
         LEADER_PROPOSING,
 
-        /// At each member, from its start to its stop.
+        /// Runs at every member, from its start until it stops.
         EVERY_MEMBER
     }
 
@@ -35,17 +38,21 @@ public record ControllerSpec(String name, Placement placement, Function<Controll
         return new ControllerSpec(name, Placement.EVERY_MEMBER, create);
     }
 
-    /// Returns a controller that proposes an operation whenever the first of some timers is due.
+    /// Declares a controller that proposes `operation` whenever the earliest timer in a table is
+    /// due. Applying the operation must remove or postpone the due timers; otherwise it is proposed
+    /// again at once.
     public static <O> ControllerSpec whenDue(
             String name, TypedStateMachine<O> stateMachine, Table<? extends Timer, ?> timers, O operation) {
         return whenDue(
                 name, stateMachine, List.of(timers.all().range()), keys -> Timer.nextMillis(timers, keys), operation);
     }
 
-    /// Returns a controller that proposes an operation whenever a time has come.
+    /// Declares a controller that proposes `operation` whenever the time that `dueMillis` computes
+    /// has come. Applying the operation must move that time on; otherwise it is proposed again at
+    /// once.
     ///
-    /// @param ranges the keys that the time depends on
-    /// @param dueMillis returns the time since 1970; [Long#MAX_VALUE] for never
+    /// @param ranges the keys that the time depends on; a change of them recomputes it
+    /// @param dueMillis returns the time in milliseconds since 1970, or [Long#MAX_VALUE] for never
     public static <O> ControllerSpec whenDue(
             String name,
             TypedStateMachine<O> stateMachine,

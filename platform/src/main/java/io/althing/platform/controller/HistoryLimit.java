@@ -10,14 +10,17 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 
-/// Compacts the store when a feature has written a number of bytes, so that its old versions do not fill the
-/// disk of a cluster that compacts nothing else. The later half of these bytes stays.
+/// A controller that bounds the history of a key range. Without it, old versions could fill the
+/// disk of a cluster that has no other compaction. Each time the feature has written half of the
+/// limit, it compacts the store up to the previous such point. So at least the latest half of the
+/// limit stays readable.
 ///
-/// A compaction concerns all keyspaces. A new leader counts from zero; its first compaction makes up for that.
+/// A compaction affects all keyspaces. A new leader starts counting at zero, and its first
+/// compaction also removes the history that it did not count.
 public final class HistoryLimit implements Controller, ChangeFeed.Listener {
     private static final System.Logger LOG = System.getLogger(HistoryLimit.class.getName());
 
-    /// What the store keeps for a change besides its key and value.
+    /// The estimated overhead of one stored change, in addition to its key and value.
     private static final int CHANGE_BYTES = 64;
 
     private final String name;
@@ -25,7 +28,8 @@ public final class HistoryLimit implements Controller, ChangeFeed.Listener {
     private final ToLongFunction<ControllerContext> bytesMax;
     private long bytes;
 
-    /// The revisions at which the last two halves were full.
+    /// This field and `laterMark` are the last two revisions at which another half of the limit had
+    /// been written. The store is compacted up to the earlier one.
     private long earlierMark;
 
     private long laterMark;
@@ -36,7 +40,10 @@ public final class HistoryLimit implements Controller, ChangeFeed.Listener {
         this.bytesMax = bytesMax;
     }
 
-    /// @param bytesMax is asked only after a change of the range; 0 for no limit
+    /// Declares a controller that bounds the history of `range`.
+    ///
+    /// @param bytesMax returns the limit in bytes, or 0 for no limit. It is called only after a
+    ///     change in the range
     public static ControllerSpec of(
             String name, StateMachineModule stateMachine, KeyRange range, ToLongFunction<ControllerContext> bytesMax) {
         return new ControllerSpec(name, ControllerSpec.Placement.LEADER_PROPOSING, context -> {

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/// The controllers of a real member. Each feature has one thread for its own, so that a long pass delays
-/// no other feature. Any thread.
+/// Runs the controllers of a real member, as opposed to a simulated one. Each feature gets its own
+/// thread, so that a long pass does not delay other features. Thread-safe.
 public final class MemberControllers implements MetricsSource, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MemberControllers.class.getName());
     private static final long CLOSE_SECONDS_MAX = 5;
@@ -32,7 +32,7 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
     private final LogThrottle throttle = new LogThrottle();
     private final Future<?> polls;
 
-    /// @param provided returns the settings or the I/O of a type
+    /// @param provided returns the object of a type, for [ControllerContext#provided]
     public MemberControllers(
             Member member, Executor blocking, ScheduledExecutorService timers, Function<Class<?>, Object> provided) {
         this.member = member;
@@ -47,7 +47,7 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
         running.forEach(each -> each.group.pollTerm(status));
     }
 
-    /// Runs the controllers of a feature until this is closed.
+    /// Starts the controllers of a feature. They run until [#stop] or [#close] is called.
     public void start(String feature, List<ControllerSpec> specs) {
         if (specs.isEmpty()) {
             return;
@@ -82,14 +82,15 @@ public final class MemberControllers implements MetricsSource, AutoCloseable {
         }
     }
 
-    /// Closes all controllers, and waits for that.
+    /// Closes all controllers. Waits up to five seconds for those of each feature.
     @Override
     public void close() {
         polls.cancel(false);
         List.copyOf(running).reversed().forEach(this::stop);
     }
 
-    /// Closes the controllers that were started under this name, and waits for that.
+    /// Closes the controllers that were started under this name, and waits up to five seconds for
+    /// that.
     public void stop(String feature) {
         running.stream().filter(each -> each.feature.equals(feature)).forEach(this::stop);
     }

@@ -11,11 +11,14 @@ import java.util.TreeMap;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/// An enum or a sealed interface: a tag of two bytes, then the record if there is one. The tag is
-/// derived from the name, so the order of constants and records in the source means nothing.
+/// Encodes an enum or a sealed interface: a tag of two bytes that identifies the alternative,
+/// followed by the record if there is one. The tag is a checksum of the name, so constants and
+/// records can be reordered in the source.
 final class ChoiceShape implements Shape {
+    /// One enum constant, or one record of the sealed interface.
+    ///
     /// @param identity the enum constant, or the class of the record
-    /// @param record null for an enum constant
+    /// @param record the shape of the record; null for an enum constant
     record Alternative(
             String name,
             int since,
@@ -33,7 +36,8 @@ final class ChoiceShape implements Shape {
     final Class<?> type;
     private final Map<Integer, Alternative> byTag = new TreeMap<>();
 
-    /// Never iterated.
+    /// The alternatives by their identity. Never iterate over this map, because its order is not
+    /// deterministic.
     private final IdentityHashMap<Object, Tagged> byIdentity = new IdentityHashMap<>();
 
     ChoiceShape(Class<?> type, List<Alternative> alternatives) {
@@ -53,7 +57,8 @@ final class ChoiceShape implements Shape {
         return byTag.values();
     }
 
-    /// Writes the tag of an enum constant, of a record, or of the class of a record.
+    /// Writes the tag for `value`, which is an enum constant, a record, or the class of a record.
+    /// Returns the matching alternative.
     Alternative writeTag(Object value, Encoder out) {
         Tagged tagged = byIdentity.get(value instanceof Record ? value.getClass() : value);
         if (tagged == null) {

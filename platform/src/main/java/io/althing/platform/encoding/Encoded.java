@@ -2,7 +2,8 @@ package io.althing.platform.encoding;
 
 import io.althing.store.data.Bytes;
 
-/// The bytes of a key or a value.
+/// An encoded key or value.
 ///
-/// @param level the lowest feature level that can read them
+/// @param level the lowest feature level (version of the stored format) that a member needs to
+///     decode the bytes
 public record Encoded(Bytes bytes, int level) {}

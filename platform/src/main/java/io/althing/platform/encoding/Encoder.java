@@ -3,7 +3,8 @@ package io.althing.platform.encoding;
 import io.althing.store.cluster.FeatureLevel;
 import io.althing.store.data.ByteWriter;
 
-/// The state of one encoding: its bytes, and the feature level that a reader of them needs.
+/// Collects the output while one value is encoded: the bytes, and the feature level that is needed
+/// to decode them.
 final class Encoder {
     final ByteWriter bytes = new ByteWriter(96);
     final boolean isValidating;

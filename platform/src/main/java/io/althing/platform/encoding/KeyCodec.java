@@ -8,18 +8,20 @@ import java.util.Deque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes the keys of one table as tuples, whose bytes sort like their parts: the first part first,
-/// numbers by value, texts by their UTF-8, false before true. Any thread.
+/// Encodes the keys of one table so that the bytes sort in the same order as the keys. Keys are
+/// compared part by part: numbers by value, strings by their UTF-8 bytes, and false before true.
+/// Thread-safe.
 ///
-/// A key is a `String`, [Bytes], `Long`, `Integer`, `Boolean`, `UUID`, an enum, a record of these, or
-/// a sealed interface of such records. Enum constants and the records of a sealed interface sort in a
-/// fixed order without a meaning. No part may be null, and the parts of a key never change.
+/// A key is a `String`, [Bytes], `Long`, `Integer`, `Boolean`, `UUID`, an enum, a record of these,
+/// or a sealed interface of such records. Enum constants and the records of a sealed interface sort
+/// in a fixed but arbitrary order. No part may be null. Later builds cannot add, remove or change
+/// the parts of a key.
 public final class KeyCodec<K> {
     private final int table;
     private final ValueCodec<K> values;
     private final Class<K> type;
 
-    /// @param table the first byte of all keys
+    /// @param table the number of the table, which becomes the first byte of every key
     public KeyCodec(int table, Class<K> type) {
         this.table = table;
         this.type = type;
@@ -36,6 +38,8 @@ public final class KeyCodec<K> {
         return new Encoded(end(out), out.level);
     }
 
+    /// Decodes a key.
+    ///
     /// @throws IllegalArgumentException if the bytes are not a key of this table
     public K decode(Bytes key) {
         var in = new ByteReader(key.array());
@@ -47,12 +51,13 @@ public final class KeyCodec<K> {
         return type.cast(value);
     }
 
-    /// Returns what all keys begin with that have these first parts.
+    /// Returns the common byte prefix of all keys that begin with the given parts.
     ///
-    /// @param parts the first parts. A record in the key is given as a whole or by its own first parts;
-    ///     a record of a sealed interface as a whole, or by its class and then its first parts
-    /// @param isLastOpen whether the last part is only the beginning of a text or of bytes
-    /// @throws IllegalArgumentException if the keys do not have such parts
+    /// @param parts the leading parts of a key. For a nested record, pass either the whole record
+    ///     or its own leading parts. For a record of a sealed interface, pass either the whole
+    ///     record, or its class followed by its leading parts
+    /// @param isLastOpen whether the last part is only a prefix of a `String` or [Bytes] part
+    /// @throws IllegalArgumentException if the parts do not match the type of the keys
     public Bytes prefix(Object[] parts, boolean isLastOpen) {
         Encoder out = begin();
         Deque<Shape> expected = new ArrayDeque<>();
@@ -104,7 +109,8 @@ public final class KeyCodec<K> {
         return string instanceof Bytes bytes ? bytes.array() : ((String) string).getBytes(StandardCharsets.UTF_8);
     }
 
-    // A switch over both types and constants would take longer than the rest of a key's encoding.
+    // This uses instanceof because one switch over both types and constants would be slower than the rest of the
+    // encoding.
     private static void write(Shape shape, Object part, Encoder out) {
         if (shape instanceof ScalarShape scalar) {
             switch (scalar) {

@@ -4,7 +4,8 @@ import io.althing.store.data.ByteReader;
 import java.util.AbstractList;
 import java.util.List;
 
-/// A [Lazy] list: the count, then each element after its length.
+/// Encodes a [Lazy] list: the number of elements, and then each element preceded by its length, so
+/// that a reader can skip it.
 record LazyListShape(Shape element) implements Shape {
     private static final int SKIPPED_PER_STEP = 8;
 

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// A list or a set: the count, then the elements. A set is written in the natural order of its
-/// elements.
+/// Encodes a list or a set: the number of elements, and then the elements. A set is written in the
+/// natural order of its elements.
 record ListShape(Shape element, boolean isSet) implements Shape {
     @Override
     public void write(Object value, Encoder out) {

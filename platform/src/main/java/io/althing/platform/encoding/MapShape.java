@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// A map: the count, then keys and values in turn.
+/// Encodes a map: the number of entries, and then the key and the value of each entry.
 ///
-/// @param isSorted whether the entries are written in the natural order of their keys, rather than in
-///     the order that a `SequencedMap` has
+/// @param isSorted true to write the entries in the natural order of their keys; false to keep the
+///     order of a `SequencedMap`
 record MapShape(Shape key, Shape value, boolean isSorted) implements Shape {
     @Override
     public void write(Object map, Encoder out) {

@@ -3,8 +3,9 @@ package io.althing.platform.encoding;
 import io.althing.store.data.ByteReader;
 import io.althing.store.data.ByteWriter;
 
-/// Writes numbers and byte strings so that their bytes sort like the values, and so that none is the
-/// beginning of another. Further parts of a key can therefore follow.
+/// Encodes numbers and byte strings for use in keys. The bytes sort in the same order as the
+/// values. No encoding is a prefix of another, so further parts of a key can follow without
+/// breaking that order.
 final class OrderedBytes {
     private static final int ZERO = 0x80;
     private static final int END = 0;
@@ -12,7 +13,7 @@ final class OrderedBytes {
 
     private OrderedBytes() {}
 
-    /// Writes a byte with the sign and the length, and then the significant bytes.
+    /// Writes a number: one byte for its sign and length, and then its significant bytes.
     static void writeNumber(long number, ByteWriter out) {
         int length = Long.BYTES - Long.numberOfLeadingZeros(number < 0 ? ~number : number) / Byte.SIZE;
         out.writeByte(number < 0 ? ZERO - 1 - length : ZERO + length);
@@ -30,13 +31,15 @@ final class OrderedBytes {
         return number;
     }
 
-    /// Writes the bytes, with 1 1 for a zero and 1 2 for a one, and then a zero.
+    /// Writes a byte string that ends with the byte 0. Within the string, the byte 0 is escaped as
+    /// the bytes 1 1, and the byte 1 as 1 2.
     static void writeString(byte[] bytes, ByteWriter out) {
         writeBeginning(bytes, out);
         out.writeByte(END);
     }
 
-    /// Writes what all strings begin with that begin with these bytes.
+    /// Writes the escaped bytes without the final 0. The result is a prefix of the encoding of
+    /// every string that begins with `bytes`.
     static void writeBeginning(byte[] bytes, ByteWriter out) {
         int plain = 0;
         while (plain < bytes.length && bytes[plain] != END && bytes[plain] != ESCAPE) {

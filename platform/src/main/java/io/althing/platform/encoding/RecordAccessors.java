@@ -14,8 +14,9 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 
-/// Generates a [RecordAccess] as a hidden class beside a record. Calls through reflection would take a
-/// quarter of the time in which a member applies an operation.
+/// Generates a [RecordAccess] for a record, as a hidden class in the record's package. With
+/// reflection instead, these calls would take a quarter of the time that a member needs to apply an
+/// operation.
 final class RecordAccessors {
     private static final int PUBLIC = ClassFile.ACC_PUBLIC;
 
@@ -58,7 +59,7 @@ final class RecordAccessors {
                                 .withMethodBody("create", create, PUBLIC, this::create));
     }
 
-    /// Writes `return new Object[] {record.a, record.b}`.
+    /// Generates the bytecode for `return new Object[] {record.a, record.b}`.
     private void componentsOf(CodeBuilder code) {
         code.loadConstant(components.length).anewarray(CD_Object);
         for (int i = 0; i < components.length; i++) {
@@ -73,7 +74,7 @@ final class RecordAccessors {
         code.areturn();
     }
 
-    /// Writes `return new Record((A) components[0], (B) components[1])`.
+    /// Generates the bytecode for `return new Record((A) components[0], (B) components[1])`.
     private void create(CodeBuilder code) {
         ClassDesc[] parameters =
                 Arrays.stream(components).map(each -> describe(each.getType())).toArray(ClassDesc[]::new);

@@ -5,14 +5,17 @@ import io.althing.store.data.UnreadableDataException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A record: the tag and the value of each field that does not have its default value, then a zero.
-/// The tag of a field is its position, from 1.
+/// Encodes a record: a tag and a value for each field, and then a zero. The tag of a field is its
+/// position, starting at 1. Fields that have their default value are left out.
 ///
-/// Because default values are left out, a field that a later build adds does not change the bytes
-/// until it is used. So members of both builds keep the same state.
+/// So a field that a later build adds does not change the bytes until it is used, and members of
+/// both builds keep the same state.
 final class RecordShape implements Shape {
-    /// @param absent the value if the field is left out; null for a nullable field, and for one that is
-    ///     always written
+    /// One field of the record.
+    ///
+    /// @param since the feature level that added the field
+    /// @param absent the default value, for which the field is left out; null for a nullable field,
+    ///     and for a field that is always written
     record Component(
             String name,
             Shape shape,
@@ -23,7 +26,8 @@ final class RecordShape implements Shape {
     final Class<?> type;
     final List<Component> components;
 
-    /// Generated at the first use. Two threads may both do that, and an accessor has no fields.
+    /// The accessor, generated on first use. The race is harmless: two threads may both generate
+    /// one, and an accessor has no state.
     private @Nullable RecordAccess access;
 
     RecordShape(Class<?> type, List<Component> components) {
@@ -46,7 +50,8 @@ final class RecordShape implements Shape {
         out.bytes.writeByte(0);
     }
 
-    /// Writes a record that nothing follows.
+    /// Writes the fields without the final zero. Call it directly only for a record at the very end
+    /// of the bytes.
     void writeFields(Object record, Encoder out) {
         @Nullable Object[] values = access().componentsOf(record);
         for (int i = 0; i < values.length; i++) {
@@ -71,7 +76,9 @@ final class RecordShape implements Shape {
         return readFields(in, false);
     }
 
-    /// @param isLast whether the record ends with the bytes, rather than with a zero
+    /// Reads the fields of a record, and creates it.
+    ///
+    /// @param isLast whether the record ends at the end of the input, rather than with a zero
     Object readFields(ByteReader in, boolean isLast) {
         var values = new @Nullable Object[components.size()];
         in.budget().step(values.length);

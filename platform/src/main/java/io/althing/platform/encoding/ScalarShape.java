@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.UUID;
 
-/// Values without parts. Whole numbers are zigzag varints, as protobuf's `sint64`.
+/// Encodes the simple types, such as numbers and strings. Whole numbers are zigzag varints, like
+/// protobuf's `sint64`.
 enum ScalarShape implements Shape {
     BOOLEAN,
     INT,

@@ -13,15 +13,17 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Describes all that a state machine stores, with one line for each table, field and alternative:
-/// `OWNER: TAG NAME TYPE since LEVEL`. The text is committed, and a test compares each build with it.
+/// Describes the stored format of a state machine as text, with one line for each table, field and
+/// alternative: `OWNER: TAG NAME TYPE since LEVEL`. The text is committed as `schema.txt`, and a
+/// test compares each build with it to detect incompatible changes.
 public final class Schema {
     private static final Pattern SINCE = Pattern.compile(" since (\\d+)$");
 
     /// Marks a field that has no default value.
     private static final String REQUIRED = " required";
 
-    /// Gives a record a line, so that its first field counts as a change of a known type.
+    /// The placeholder line for a record that originally has no fields. It makes the type known to
+    /// the schema, so that adding its first field is checked like any other change.
     private static final String NO_FIELDS = "begins without fields";
 
     private final String stateMachine;
@@ -29,14 +31,19 @@ public final class Schema {
     private final Map<String, SequencedSet<String>> linesByType = new TreeMap<>();
     private final Map<String, Class<?>> types = new TreeMap<>();
 
-    /// @throws IllegalArgumentException if the operations cannot be stored
+    /// Starts the schema of a state machine with the types of its operations.
+    ///
+    /// @throws IllegalArgumentException if the operations have a type that cannot be stored
     public Schema(int number, String name, ValueCodec<?> operations) {
         this.stateMachine = "state machine " + number;
         roots.add(line(stateMachine, name + " applies " + describe(operations.shape()), FeatureLevel.FIRST));
     }
 
-    /// @param indexes the numbers of its indexes. An index that was added later would lack the earlier rows
-    /// @throws IllegalArgumentException if the keys or values cannot be stored
+    /// Adds a table with the types of its keys and values.
+    ///
+    /// @param indexes the numbers of the table's indexes. They are part of the schema, because an
+    ///     index that is added later would lack the existing rows
+    /// @throws IllegalArgumentException if the keys or values have a type that cannot be stored
     public void addTable(
             int number, String name, int since, KeyCodec<?> keys, ValueCodec<?> values, List<Integer> indexes) {
         String table = number + " " + name + " " + describeKey(keys.shape()) + " -> " + describe(values.shape());
@@ -54,8 +61,9 @@ public final class Schema {
         return List.copyOf(types.values());
     }
 
-    /// Returns why data of the committed schema and members of its build would not work with these
-    /// lines; empty if they would.
+    /// Compares the current schema with the committed one, and returns a message for each change
+    /// that would break existing data or older members. An empty list means that the schemas are
+    /// compatible.
     ///
     /// @param committedLevel the newest feature level of the committed schema
     /// @param newestLevel the newest feature level of this build
@@ -65,7 +73,8 @@ public final class Schema {
         committed.stream()
                 .filter(line -> !current.contains(line) && !line.contains(NO_FIELDS))
                 .forEach(line -> violations.add("stored data needs what was removed or changed: " + line));
-        // A type that is new as a whole is reached only through a new element of an old one.
+        // Only types of the committed schema are checked. A new type is reachable only through a new field or
+        // alternative of an old type, and that one is checked.
         Set<String> owners = committed.stream().map(Schema::owner).collect(Collectors.toCollection(TreeSet::new));
         for (String line : current) {
             if (level(line) > newestLevel) {
@@ -81,7 +90,7 @@ public final class Schema {
         return violations;
     }
 
-    /// Returns the lines of a schema that a feature level has already.
+    /// Returns the lines of a schema that belong to `featureLevel` or an earlier level.
     public static List<String> upTo(List<String> lines, int featureLevel) {
         return lines.stream().filter(line -> level(line) <= featureLevel).toList();
     }
@@ -142,7 +151,8 @@ public final class Schema {
         return shape.toString();
     }
 
-    /// The parts of a key have no tags, so they are in one line, and any change of them changes it.
+    /// Describes the type of a key. The parts of a key have no tags, so no change of them is
+    /// compatible. They are therefore all on one line, which any change alters.
     private String describeKey(Shape shape) {
         return switch (shape) {
             case ScalarShape.DOUBLE, ScalarShape.DURATION -> throw KeyCodec.unfit(shape);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Derives the [Shape] of a Java type by reflection, once for each class.
 final class Shapes {
-    // Guarded by the class, as the next field.
+    // The class's lock guards this field and the next.
     private static final Map<Class<?>, Shape> KNOWN = new LinkedHashMap<>();
 
     /// The classes whose shapes are being derived, the outermost first.
@@ -49,6 +49,8 @@ final class Shapes {
 
     private Shapes() {}
 
+    /// Returns the shape of a class.
+    ///
     /// @throws IllegalArgumentException if values of this class cannot be stored
     static synchronized Shape of(Class<?> type) {
         Shape shape = KNOWN.get(type);
@@ -70,7 +72,8 @@ final class Shapes {
         return shape;
     }
 
-    /// Returns the name of a class with those of the classes around it.
+    /// Returns the name of a class without its package, but with its enclosing classes, such as
+    /// `Outer.Inner`.
     static String nameOf(Class<?> type) {
         return type.getName().substring(type.getName().lastIndexOf('.') + 1).replace('$', '.');
     }
@@ -95,7 +98,7 @@ final class Shapes {
     }
 
     private static Shape ofSorted(Type type) {
-        // The natural order of an enum is that of its source, which may change.
+        // Enums are refused because their natural order is their order in the source, which may change.
         if (!(type instanceof Class<?> plain) || !Comparable.class.isAssignableFrom(plain) || plain.isEnum()) {
             throw unfit(type, "the elements of a set and the keys of a map must be comparable, and not enums");
         }

@@ -5,9 +5,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// The name from which the tag of an enum constant, or of a record of a sealed interface, is derived
-/// instead of its own. It keeps stored data readable after a renaming, and separates two names that
-/// have the same tag.
+/// Sets the name under which an enum constant, or a record of a sealed interface, is stored. The
+/// stored tag is a checksum of that name. After a renaming, put the old name here to keep stored
+/// data readable. Also use this annotation if two names happen to have the same tag.
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.FIELD, ElementType.TYPE})
 public @interface StoredAs {

@@ -1,12 +1,17 @@
 package io.althing.platform.encoding;
 
-/// A record whose content has limits. The encoding of a request checks each such record in it, the
-/// innermost first, so nothing invalid is proposed.
+/// Implemented by a record whose content must be validated. When a request is encoded, [#validate]
+/// is called on each such record in it, the innermost first. So an invalid request is never
+/// proposed.
 ///
-/// Constructors of stored records must not check anything: they also run when stored data is
-/// decoded, and a rule that a later build tightens would then stop every member.
+/// Do not validate in the constructor of a stored record. Constructors also run when stored data is
+/// decoded, so a rule that a later build tightens would stop every member.
 public interface Validated {
-    /// @throws IllegalArgumentException that names the limit; the client gets its message
-    /// @throws io.althing.platform.state.RefusalException instead, if clients need a reason
+    /// Checks the record's content.
+    ///
+    /// @throws IllegalArgumentException if the content is invalid. The client gets the message, so
+    ///     it should name the limit
+    /// @throws io.althing.platform.state.RefusalException instead, if clients need a
+    ///     machine-readable reason
     void validate();
 }

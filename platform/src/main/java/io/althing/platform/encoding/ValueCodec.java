@@ -5,19 +5,21 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.WorkBudget;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes the values of one class. Any thread.
+/// Encodes and decodes the values of one class. Thread-safe.
 ///
-/// It stores records, enums, sealed interfaces of records, `boolean`, `int`, `long`, `double`,
-/// `String`, [Bytes], `Duration`, `UUID`, and `List`, `Set`, `SortedSet`, `Map`, `SortedMap` and
-/// `SequencedMap` of these. A field may be `@Nullable`. Decoded collections cannot be modified. Sets
-/// and maps are stored in their natural order, but a `SequencedMap` keeps its own.
+/// The supported types are records, enums, sealed interfaces of records, `boolean`, `int`, `long`,
+/// `double`, `String`, [Bytes], `Duration`, `UUID`, and `List`, `Set`, `SortedSet`, `Map`,
+/// `SortedMap` and `SequencedMap` of these. A field may be `@Nullable`. Decoded collections cannot
+/// be modified. Sets and maps are stored in their natural order, but a `SequencedMap` keeps its own
+/// order.
 ///
-/// A later build may append fields to a record, and add constants and records in any place, each with
-/// [Since]. It may not remove or reorder fields, or change their types.
+/// A later build may append fields to a record, and may add enum constants and records of a sealed
+/// interface anywhere. Each addition needs [Since]. A later build must not remove or reorder
+/// fields, or change their types.
 public final class ValueCodec<T> {
     private final Class<T> type;
 
-    /// Derived at the first use, because a start would take longer for features that are not used.
+    /// The shape is derived on first use, so that unused features do not slow down the start.
     private volatile @Nullable Shape shape;
 
     public ValueCodec(Class<T> type) {
@@ -37,23 +39,30 @@ public final class ValueCodec<T> {
         return known;
     }
 
-    /// @throws IllegalArgumentException if the class cannot be stored, or a field is null that may not be
+    /// Encodes a value without validating it.
+    ///
+    /// @throws IllegalArgumentException if the class cannot be stored, or a field is null without
+    ///     being `@Nullable`
     public Encoded encode(T value) {
         var out = new Encoder(false);
         return new Encoded(Bytes.wrap(write(value, out)), out.level);
     }
 
+    /// Decodes a value.
+    ///
     /// @throws IllegalArgumentException if the bytes are not a value that this build knows
     public T decode(Bytes bytes) {
         return decode(bytes, WorkBudget.NONE);
     }
 
-    /// Charges a step for each field and element, also for those of a [Lazy] list when they are read.
+    /// Decodes a value, and charges `budget` one step for each field and element. The elements of a
+    /// [Lazy] list are charged later, when they are read.
     public T decode(Bytes bytes, WorkBudget budget) {
         return read(new ByteReader(bytes.array(), 0, bytes.length(), budget));
     }
 
-    /// Checks each [Validated] record in the value, and returns its feature level and then its bytes.
+    /// Validates each [Validated] record in the value, and encodes the value as a request. The
+    /// first byte of the result is the feature level that the request needs.
     public Bytes encodeRequest(T value) {
         var out = new Encoder(true);
         out.bytes.writeByte(0);
@@ -70,14 +79,15 @@ public final class ValueCodec<T> {
         return read(new ByteReader(request.array(), 1, request.length(), budget));
     }
 
-    /// Returns the number of bytes in which a record is stored, for a limit in [Validated#validate].
+    /// Returns the encoded size of a record in bytes. Use it to check a size limit in
+    /// [Validated#validate].
     public static int sizeOf(Record value) {
         var out = new Encoder(false);
         ((RecordShape) Shapes.of(value.getClass())).writeFields(value, out);
         return out.bytes.size();
     }
 
-    /// Returns the feature level that a request needs.
+    /// Returns the feature level that a request from [#encodeRequest] needs.
     public static int levelOf(Bytes request) {
         return new ByteReader(request.array()).readByte();
     }

@@ -12,19 +12,20 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Protects an HTTP port from web pages, which reach whatever their browser can reach: by a name that
-/// they make point to loopback (DNS rebinding), or by a request to another site.
+/// Protects an HTTP port from malicious web pages, which can send requests to anything that the
+/// user's browser can reach. The rules block DNS rebinding, where an attacker points a host name at
+/// loopback, and cross-site requests.
 ///
-/// @param hosts the host names that requests may be for, or `*`. If there is none, a port on loopback
-///     accepts `localhost`, IP addresses, on Linux the machine's name, and `ownNames`. Other ports accept
-///     all names
+/// @param hosts the host names that requests may be addressed to, or `*` for all. If the list is
+///     empty, a port on loopback accepts `localhost`, IP addresses, `ownNames` and, on Linux, the
+///     machine's name; other ports accept all names
 /// @param ownNames the names under which this process is announced, in lower case
-/// @param origins whose pages may send requests, or `*`
+/// @param origins the origins whose pages may send requests, or `*` for all
 public record BrowserRules(List<String> hosts, List<String> ownNames, List<String> origins) {
     private static final Set<String> READING_METHODS = Set.of("GET", "HEAD", "OPTIONS");
     private static final String MACHINE = machineName();
 
-    /// The response to a request that is not served.
+    /// The HTTP status and the text with which to refuse a request.
     public record Denial(int status, String text) {}
 
     public BrowserRules {
@@ -33,11 +34,12 @@ public record BrowserRules(List<String> hosts, List<String> ownNames, List<Strin
         origins = List.copyOf(origins);
     }
 
-    /// Returns why a request is refused; null if it is not.
+    /// Checks a request. Returns the response with which to refuse it, or null if it is allowed.
     ///
-    /// @param headers returns the value of a header, or null
-    /// @param listening the address of the port
-    /// @param isEncrypted a name that an attacker points here has no certificate, so TLS needs no list
+    /// @param headers returns the value of a header, or null if the request lacks it
+    /// @param listening the local address on which the port listens
+    /// @param isEncrypted whether the connection uses TLS. The host name is then not checked,
+    ///     because this server has no certificate for an attacker's name
     public @Nullable Denial check(
             String method, Function<String, @Nullable String> headers, SocketAddress listening, boolean isEncrypted) {
         String host = valueOf(headers, "Host");
@@ -51,16 +53,16 @@ public record BrowserRules(List<String> hosts, List<String> ownNames, List<Strin
         if (origin != null && (allowsOrigin(origin) || origin.endsWith("://" + host))) {
             return null;
         }
-        // Browsers send a simple POST without a preflight request: the page cannot read the response, but
-        // the request has an effect. They open WebSockets for every page and let it read them.
+        // CORS alone is not enough. Browsers send a simple POST without a preflight request, so it has an effect
+        // although the page cannot read the response. They also let any page open and read a WebSocket.
         boolean hasEffect = !READING_METHODS.contains(method) || headers.apply("Upgrade") != null;
-        // An image or a script has no origin, and some protocols change something at a GET.
+        // A request for an image or a script has no Origin header, and in some protocols a GET changes state.
         boolean isEmbedded = valueOf(headers, "Sec-Fetch-Site").endsWith("-site")
                 && !valueOf(headers, "Sec-Fetch-Dest").equals("document");
         return (origin != null && hasEffect) || isEmbedded ? new Denial(403, "origin is not in --cors\n") : null;
     }
 
-    /// Whether the pages of an origin may send requests and read the responses.
+    /// Returns whether the pages of an origin may send requests and read the responses.
     public boolean allowsOrigin(String origin) {
         return origins.contains("*") || origins.contains(origin);
     }
@@ -76,7 +78,8 @@ public record BrowserRules(List<String> hosts, List<String> ownNames, List<Strin
         }
         boolean isLoopback =
                 listening instanceof InetSocketAddress tcp && tcp.getAddress().isLoopbackAddress();
-        // A browser always sends a name, and never asks DNS for one below localhost.
+        // An empty name is safe, because browsers always send one. Names below localhost are safe, because browsers
+        // never resolve them through DNS.
         return !isLoopback
                 || name.isEmpty()
                 || name.equals("localhost")
@@ -88,8 +91,8 @@ public record BrowserRules(List<String> hosts, List<String> ownNames, List<Strin
                 || name.equals(MACHINE);
     }
 
-    /// Returns the name of this machine, which often stands for loopback; empty if it is not known. This asks no DNS
-    /// server, which could take long.
+    /// Returns the host name of this machine, which often resolves to loopback, or an empty string
+    /// if it is unknown. It avoids a DNS lookup, which could be slow.
     private static String machineName() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname"))

@@ -6,23 +6,25 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import java.util.List;
 
-/// Ports for gRPC, for a protocol whose clients expect one of their own. The server does the same
-/// for it as for the client port: TLS, limits for connections and messages, metrics. It accepts
-/// calls before the member has caught up with the cluster: the services check
+/// Declares gRPC ports for a protocol whose clients expect a port of their own. As on the client
+/// port, the server provides TLS, limits for connections and messages, and metrics. It accepts
+/// calls even before the member has caught up with the cluster, so the services must check
 /// `Member.isCaughtUp`.
 ///
-/// @param listen the setting that holds the URLs, one of the module's own
-/// @param services handlers run on the event loop of all clients and must not block
-/// @param connections is told when a connection begins and ends, on its event loop. Attributes that
-///     it adds are those of all calls on the connection
-/// @param detectsTls whether clients may use TLS on a `tcp://` port, too. Without a certificate for
-///     clients, the member makes one that encrypts, but does not authenticate
+/// @param listen the module's setting that holds the URLs to listen on
+/// @param services the services; their handlers run on the event loop that all clients share, and
+///     must not block
+/// @param connections is notified on the event loop when a connection opens and closes. Attributes
+///     that it adds are visible to all calls on the connection
+/// @param detectsTls whether clients may use TLS on a `tcp://` port too. If the operator has
+///     configured no certificate, the member generates a self-signed one, which encrypts but does
+///     not prove the member's identity
 public record GrpcEndpoint(
         ProtocolSetting<List<ListenUrl>> listen,
         List<ServerServiceDefinition> services,
         ServerTransportFilter connections,
         boolean detectsTls) {
-    /// An endpoint with TLS on `tls://` ports only.
+    /// Creates an endpoint that uses TLS only on `tls://` ports.
     public GrpcEndpoint(
             ProtocolSetting<List<ListenUrl>> listen,
             List<ServerServiceDefinition> services,

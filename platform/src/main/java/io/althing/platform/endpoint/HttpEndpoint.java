@@ -5,17 +5,19 @@ import io.althing.platform.settings.ProtocolSetting;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Ports for HTTP/1.1, for a protocol whose clients expect one of their own. The server does the
-/// same for it as for a [HttpRoute] and a [TcpEndpoint]: TLS, `--host-whitelist` and `--cors`,
-/// limits for connections and for the time of a request.
+/// Declares HTTP/1.1 ports for a protocol whose clients expect a port of their own. The server
+/// provides TLS, checks `--host-whitelist` and `--cors`, and limits the number of connections and
+/// the time for a request.
 ///
-/// @param listen the setting that holds the URLs, one of the module's own
-/// @param bodyBytesMax a longer request gets the status 413, and its connection is closed
-/// @param handler runs on the event loop of all clients, must not block, and responds now or later
-/// @param routes what the handler serves: those of its [HttpRouter]
-/// @param needsTls whether clients of `tcp://` ports can use TLS even if the operator has given no
-///     certificate: the member then signs its own
-/// @param tooLargeJson the body of the response with the status 413; empty for none
+/// @param listen the module's setting that holds the URLs to listen on
+/// @param bodyBytesMax the maximum size of a request body. A larger request gets the status 413,
+///     and its connection is closed
+/// @param handler handles each request, and may respond later. It runs on the event loop that all
+///     clients share, and must not block
+/// @param routes the routes that the handler serves, from its [HttpRouter]
+/// @param needsTls whether clients of `tcp://` ports can use TLS even if the operator has
+///     configured no certificate. The member then generates a self-signed one
+/// @param tooLargeJson the body of the response with the status 413; empty for no body
 public record HttpEndpoint(
         ProtocolSetting<List<ListenUrl>> listen,
         int bodyBytesMax,
@@ -30,7 +32,7 @@ public record HttpEndpoint(
             List<? extends RoutePattern> routes) {
         this(listen, bodyBytesMax, handler, routes, false, "");
     }
-    /// An endpoint whose handler has no router.
+    /// Creates an endpoint that declares no routes, for a handler without an [HttpRouter].
     public HttpEndpoint(ProtocolSetting<List<ListenUrl>> listen, int bodyBytesMax, Consumer<HttpExchange> handler) {
         this(listen, bodyBytesMax, handler, List.of());
     }

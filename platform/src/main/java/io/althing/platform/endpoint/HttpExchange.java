@@ -11,21 +11,24 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 
-/// One request of HTTP/1.1 and its response. Every exchange needs a response: the next request of
-/// the connection waits for it.
+/// One HTTP/1.1 request, and the means to respond to it. The handler must respond to every
+/// exchange, because the next request on the connection waits until then.
 public interface HttpExchange {
-    /// The request, valid until the handler of the route returns.
+    /// Returns the request. Its buffer is released when the handler returns, so copy or retain what
+    /// you need later.
     FullHttpRequest request();
 
     ClientConnection client();
 
-    /// Sends the response, from any thread. The server sets the headers for length and connection.
-    /// Responses after the first are ignored, and so is one for a client that has disconnected.
+    /// Sends the response. May be called from any thread. The server sets the headers
+    /// `Content-Length` and `Connection`. The call is ignored if a response was already sent, or if
+    /// the client has disconnected.
     void respond(FullHttpResponse response);
 
-    /// Begins a response whose body follows in parts, instead of [#respond]. Any thread.
+    /// Starts a streamed response, whose body is sent in parts. Call this instead of [#respond],
+    /// from any thread.
     ///
-    /// @param mayUpgrade whether a client that asks for a WebSocket gets one
+    /// @param mayUpgrade whether to switch to a WebSocket if the client has requested one
     default HttpStream stream(HttpResponse head, boolean mayUpgrade) {
         throw new UnsupportedOperationException("this exchange has no connection");
     }
@@ -40,7 +43,9 @@ public interface HttpExchange {
         respond(response(status, "application/json", Unpooled.copiedBuffer(json, StandardCharsets.UTF_8)));
     }
 
-    /// @param contentType empty for none
+    /// Creates a response without sending it.
+    ///
+    /// @param contentType the value of the header `Content-Type`; empty to leave it out
     static FullHttpResponse response(int status, String contentType, ByteBuf body) {
         var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), body);
         if (!contentType.isEmpty()) {
@@ -49,7 +54,7 @@ public interface HttpExchange {
         return response;
     }
 
-    /// Runs a task on the event loop if the client disconnects before the response. To be called
-    /// within the handler of the route.
+    /// Registers a task that runs on the event loop if the client disconnects before the response.
+    /// Call this before the handler returns.
     void onDisconnect(Runnable task);
 }

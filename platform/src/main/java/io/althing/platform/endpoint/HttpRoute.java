@@ -4,17 +4,21 @@ import io.althing.platform.permission.RouteAccess;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Requests of HTTP/1.1 on the client port that a protocol responds to. The server limits
-/// connections and the length of requests, does TLS, checks `--host-whitelist` and `--cors`, and
+/// Declares an HTTP/1.1 path that a protocol serves on the shared client port. The server provides
+/// TLS, limits connections and the size of requests, and checks `--host-whitelist` and `--cors`. It
 /// responds with 503 until the member has caught up with the cluster.
 ///
-/// @param method the server responds to other methods with 405; `GET` includes `HEAD`
-/// @param path begins with a slash and has none at its end. The route serves this path and all
-///     below it; of two routes the longer one wins. Paths that the server itself serves, such as
-///     `/health`, are not allowed, nor are those of JSON routes, such as `/v3`
-/// @param access `TokenCallers.route` makes a route that enforces it
-/// @param handler runs on the event loop of all clients, must not block, and responds now or later
-/// @param bodyBytesMax the longest body, if that is more than the port accepts for all routes; else 0
+/// @param method the HTTP method; `GET` includes `HEAD`. The server responds to other methods with
+///     405
+/// @param path the path, with a slash at its beginning and none at its end. The route also serves
+///     all paths below it; if two routes match, the longer one wins. The server's own paths, such
+///     as `/health`, and those of JSON routes, such as `/v3`, are not allowed
+/// @param access who may use the route. This record only declares it; `TokenCallers.route` creates
+///     a route that enforces it
+/// @param handler handles each request, and may respond later. It runs on the event loop that all
+///     clients share, and must not block
+/// @param bodyBytesMax the maximum size of a body, if this route needs more than the port's general
+///     limit; otherwise 0
 public record HttpRoute(
         String method, String path, RouteAccess access, Consumer<HttpExchange> handler, int bodyBytesMax)
         implements RoutePattern {
@@ -32,12 +36,13 @@ public record HttpRoute(
         this(method, path, access, handler, 0);
     }
 
-    /// Returns this route with a higher limit for bodies whose length is declared.
+    /// Returns a copy of this route that accepts larger bodies. The higher limit applies only to
+    /// requests that declare their length.
     public HttpRoute withBodyBytesMax(int bytes) {
         return new HttpRoute(method, path, access, handler, bytes);
     }
 
-    /// Returns a route that needs no caller.
+    /// Creates a route that anyone may use without a login.
     public static HttpRoute ofPublic(String method, String path, Consumer<HttpExchange> handler) {
         return new HttpRoute(method, path, RouteAccess.PUBLIC, handler);
     }

@@ -4,15 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the route of an HTTP request. The protocol responds, also to a request without a route, so
-/// that errors have its own format. [UrlEncoding#parameters] reads the query. Any thread.
+/// Finds the route for an HTTP request by its method and path. The router never responds itself,
+/// not even if no route matches, so that the protocol can use its own error format. To parse the
+/// query, use [UrlEncoding#parameters]. Thread-safe.
 public final class HttpRouter<R extends RoutePattern> {
-    /// The result of a search.
+    /// The result of [HttpRouter#find].
     public sealed interface Result<R> {}
 
-    /// @param encodedParts what the placeholders stand for, as the client sent it
+    /// A route matches the request.
+    ///
+    /// @param encodedParts the values of the pattern's placeholders, still URL-encoded
     public record Found<R>(R route, List<String> encodedParts) implements Result<R> {
-        /// Returns what the placeholders stand for, decoded.
+        /// Returns the decoded values of the pattern's placeholders, in order.
         ///
         /// @throws IllegalArgumentException if an escape is malformed, or the bytes are not UTF-8
         public List<String> parts() {
@@ -20,13 +23,17 @@ public final class HttpRouter<R extends RoutePattern> {
         }
     }
 
-    /// @param allowed the methods that the path has (status 405); empty if no route has the path (404)
+    /// No route matches the request.
+    ///
+    /// @param allowed the methods that this path supports, for a response with the status 405;
+    ///     empty if no route has the path, which calls for 404
     public record Missing<R>(List<String> allowed) implements Result<R> {}
 
     private final List<R> routes;
     private final List<String[]> patterns;
 
-    /// @param routes the first one that matches a request serves it
+    /// @param routes the routes in order of precedence: the first one that matches a request is
+    ///     chosen
     public HttpRouter(List<R> routes) {
         this.routes = List.copyOf(routes);
         this.patterns =
@@ -37,7 +44,10 @@ public final class HttpRouter<R extends RoutePattern> {
         return routes;
     }
 
-    /// @param encodedPath as the client sent it, without the query. An escaped slash separates no parts
+    /// Finds the first route that matches a request.
+    ///
+    /// @param encodedPath the path as the client sent it, without the query. An escaped slash
+    ///     (`%2F`) does not separate segments
     public Result<R> find(String method, String encodedPath) {
         String[] path = encodedPath.split("/", -1);
         List<String> allowed = new ArrayList<>();
@@ -54,7 +64,8 @@ public final class HttpRouter<R extends RoutePattern> {
         return new Missing<>(allowed.stream().distinct().toList());
     }
 
-    /// Returns what the placeholders stand for; null if the path is another one.
+    /// Matches a path against a pattern. Returns the values of the placeholders, or null if the
+    /// path does not match.
     private static @Nullable List<String> match(String[] pattern, String[] path) {
         List<String> parts = new ArrayList<>();
         for (int i = 0; i < pattern.length; i++) {

@@ -3,22 +3,23 @@ package io.althing.platform.endpoint;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The body of a response that is sent in parts, such as a watch. Any thread.
+/// The body of a streamed HTTP response, such as that of a watch. Thread-safe.
 public interface HttpStream {
-    /// Sends parts of the body; over a WebSocket, each is a text message. Wait for the result
-    /// before the next call, so that a slow client holds no more than one call's memory.
+    /// Sends parts of the body. Over a WebSocket, each part is one text message. Wait for the
+    /// returned future before the next call, so that data for a slow client does not pile up in
+    /// memory.
     ///
-    /// @param parts must not be changed afterwards
-    /// @return completes when the system has taken the bytes and the user's limits allow more;
-    ///     fails if the client has disconnected
+    /// @param parts the bytes to send; do not modify them afterwards
+    /// @return a future that completes when the operating system has accepted the bytes and the
+    ///     user's limits allow more. It fails if the client has disconnected
     CompletableFuture<Void> send(List<byte[]> parts);
 
-    /// Ends the response in the regular way.
+    /// Ends the response normally.
     void end();
 
     /// Closes the connection, so that the client sees that the response is not complete.
     void abort();
 
-    /// Completes when the response has ended or the client has disconnected.
+    /// Returns a future that completes when the response has ended or the client has disconnected.
     CompletableFuture<Void> closed();
 }

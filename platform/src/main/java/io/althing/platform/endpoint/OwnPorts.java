@@ -5,13 +5,14 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// What a protocol needs to tell clients how they reach this member. The server provides it through
-/// `ProtocolContext.shared` before it serves a request. Any thread.
+/// The addresses and the certificate of this member's ports, for protocols that tell clients how to
+/// connect. Get it from `ProtocolContext.shared`. The server provides it before it serves the first
+/// request. Thread-safe.
 public interface OwnPorts {
     /// Returns the addresses that a protocol listens on, in the order of its URLs.
     List<InetSocketAddress> addresses(String protocol);
 
-    /// Returns the certificate that clients are shown, followed by those of intermediate
-    /// authorities. Without one from the operator, the member signs its own.
+    /// Returns the certificate chain that this member presents to clients, with its own certificate
+    /// first. If the operator has configured none, the member generates a self-signed certificate.
     CompletableFuture<List<X509Certificate>> certificates();
 }

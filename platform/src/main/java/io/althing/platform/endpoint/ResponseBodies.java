@@ -12,10 +12,12 @@ import io.netty.util.IllegalReferenceCountException;
 import java.util.IdentityHashMap;
 import java.util.Map;
 
-/// The memory of HTTP responses until they are sent, which a slow client can delay. Clients that
-/// receive the same body share its memory. Any thread.
+/// Creates the buffers for HTTP response bodies, and charges large ones to the [ResponseBudget]
+/// until they are sent. A slow client can delay that for a long time. Clients that receive the same
+/// body share one buffer. Thread-safe.
 public final class ResponseBodies {
-    /// Smaller ones take no more than their connection.
+    /// Bodies below this size are not charged, because they take no more memory than the connection
+    /// itself.
     private static final int COUNTED_FROM_BYTES = 4 << 10;
 
     private final ResponseBudget budget;
@@ -29,10 +31,11 @@ public final class ResponseBodies {
         this.budget = budget;
     }
 
-    /// Returns the body for one client, which has to release it.
+    /// Returns a buffer with the body for one client. The buffer must be released, which Netty does
+    /// when it writes the response.
     ///
-    /// @param body shared by clients that pass the same object
-    /// @throws MemoryBudget.Refused if clients have not received too many large responses yet
+    /// @param body the content; calls that pass the same object share the memory
+    /// @throws MemoryBudget.Refused if too many large responses are still waiting to be sent
     public ByteBuf of(Bytes body) {
         if (body.length() < COUNTED_FROM_BYTES) {
             return Unpooled.wrappedBuffer(body.array());
@@ -43,7 +46,7 @@ public final class ResponseBodies {
                 try {
                     return known.retainedDuplicate();
                 } catch (IllegalReferenceCountException _) {
-                    // The last client has received it in this moment.
+                    // The last client released the buffer just now, so create a new one.
                 }
             }
             ByteBuf buffer = new Body(body);
@@ -52,8 +55,8 @@ public final class ResponseBodies {
         }
     }
 
-    /// Outside the heap, where the network needs it: of another one it would make a copy for each
-    /// client, which no budget counts.
+    /// A buffer outside the heap that holds a reservation until it is released. Netty would copy a
+    /// heap buffer to direct memory once for each client, and no budget would count those copies.
     private final class Body extends UnpooledDirectByteBuf {
         private final Bytes body;
         private final ResponseBudget.Reservation reservation;
@@ -62,7 +65,7 @@ public final class ResponseBodies {
             super(UnpooledByteBufAllocator.DEFAULT, 0, body.length());
             this.body = body;
             this.reservation = budget.open();
-            // Twice, as the body itself stays on the heap.
+            // Reserve twice the size, because the original body also stays on the heap.
             reservation.reserve(2L * body.length());
             writeBytes(body.array());
         }

@@ -8,27 +8,29 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
-/// Ports for TCP. The server accepts connections once the member has caught up with the cluster,
-/// limits their number together with those of the client port, does TLS, and closes a connection
-/// whose client sends nothing in its first 10 s.
+/// Declares TCP ports for a protocol with its own wire format. The server accepts connections once
+/// the member has caught up with the cluster, and provides TLS. The connections count towards the
+/// same limit as those of the client port. The server closes a connection whose client sends
+/// nothing in the first 10 s.
 ///
-/// @param listen the setting that holds the URLs, one of the module's own
-/// @param handlers makes the handlers of each connection, in the order in which they receive data:
-///     codecs first. `channelActive` is called once the client can be talked to, with TLS after the
-///     handshake. Handlers run on the event loop of all clients and must not block. An exception
-///     that they do not catch closes the connection
-/// @param detectsTls whether clients may use TLS on a `tcp://` port, too, if this member has a
-///     certificate for clients. Only for protocols in which the client sends first
+/// @param listen the module's setting that holds the URLs to listen on
+/// @param handlers creates the Netty handlers for each connection, in the order in which they
+///     receive data, so codecs come first. `channelActive` is called when the connection is ready,
+///     with TLS after the handshake. Handlers run on the event loop that all clients share, and
+///     must not block. An exception that they do not catch closes the connection
+/// @param detectsTls whether clients may use TLS on a `tcp://` port too, if this member has a
+///     certificate for clients. This works only for protocols in which the client sends first
 public record TcpEndpoint(
         ProtocolSetting<List<ListenUrl>> listen,
         Function<ClientConnection, List<ChannelHandler>> handlers,
         boolean detectsTls) {
-    /// On a connection: counts bytes of memory that its handlers hold besides those in a decoder, or gives
-    /// them back if the number is negative. The server closes connections that hold too much. For the
-    /// event loop only.
+    /// The channel attribute through which handlers report the memory that they hold for a
+    /// connection, apart from a decoder's buffer. Pass a positive number of bytes when you
+    /// allocate, and a negative one when you release. The server closes connections that hold too
+    /// much. Use it only on the event loop.
     public static final AttributeKey<LongConsumer> HELD_MEMORY = AttributeKey.valueOf("held-memory");
 
-    /// An endpoint with TLS on `tls://` ports only.
+    /// Creates an endpoint that uses TLS only on `tls://` ports.
     public TcpEndpoint(
             ProtocolSetting<List<ListenUrl>> listen, Function<ClientConnection, List<ChannelHandler>> handlers) {
         this(listen, handlers, false);

@@ -6,9 +6,10 @@ import io.netty.channel.ChannelHandler;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Ports for UDP. Senders of datagrams can forge their address, and nothing is encrypted.
+/// Declares UDP ports for a protocol. Do not trust the source address of a datagram, because
+/// senders can forge it. Nothing is encrypted.
 ///
-/// @param listen the setting that holds the URLs, one of the module's own
-/// @param handlers makes the handler of each port, which receives Netty's `DatagramPacket`s. It
-///     runs on the event loop of all clients and must not block
+/// @param listen the module's setting that holds the URLs to listen on
+/// @param handlers creates the handler for each port, which receives Netty's `DatagramPacket`s. It
+///     runs on the event loop that all clients share, and must not block
 public record UdpEndpoint(ProtocolSetting<List<ListenUrl>> listen, Supplier<ChannelHandler> handlers) {}

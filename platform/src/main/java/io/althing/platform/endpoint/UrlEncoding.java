@@ -10,20 +10,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Decodes the paths, queries and forms of HTTP requests. Each character of an argument stands for
-/// one byte, as in the URI of a Netty request.
+/// Strictly decodes the paths, queries and forms of HTTP requests. Each character of an input
+/// string represents one byte, as in the URI of a Netty request.
 ///
-/// Netty's `QueryStringDecoder` changes values without an error: it ends them at `;` and `#`,
-/// replaces what is not UTF-8, reads bytes that are not escaped as Latin-1, and drops parameters
-/// beyond its limit.
+/// Use this class instead of Netty's `QueryStringDecoder`, which changes values without an error.
+/// That decoder cuts values at `;` and `#`, replaces invalid UTF-8, reads unescaped bytes as
+/// Latin-1, and drops parameters beyond its limit.
 public final class UrlEncoding {
     @Limit(of = "parameters in a URL")
     private static final int PARAMETERS_MAX = 1_024;
 
     private UrlEncoding() {}
 
-    /// Returns the values of the parameters of a query or a form by name, in order. A parameter
-    /// without `=` has the empty value.
+    /// Parses a query or a form into the values of each parameter, in their original order. A
+    /// parameter without `=` has an empty value.
     ///
     /// @throws IllegalArgumentException if an escape is malformed, the bytes are not UTF-8, or
     ///     there are more than 1,024 parameters
@@ -44,14 +44,15 @@ public final class UrlEncoding {
         return parameters;
     }
 
-    /// Decodes a path or a part of it, where a plus sign stands for itself.
+    /// Decodes a path or one of its segments. Unlike in a query, a plus sign is not a space.
     ///
     /// @throws IllegalArgumentException if an escape is malformed, or the bytes are not UTF-8
     public static String path(String encoded) {
         return decode(encoded.replace("+", "%2B"));
     }
 
-    /// The errors do not quote the text, which can be a password.
+    /// Decodes percent escapes and plus signs. The error messages do not quote the text, because it
+    /// can be a password.
     private static String decode(String encoded) {
         try {
             byte[] bytes =

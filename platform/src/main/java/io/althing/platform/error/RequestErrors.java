@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// [RequestException]. Errors whose message begins with `etcdserver:` have the kind and the text that
 /// etcd uses, because its clients compare both.
 public final class RequestErrors {
-    /// The description of the error for a call without a user while authentication is on.
+    /// The message of the error for a call without a user while authentication is on.
     public static final String USER_EMPTY = "etcdserver: user name is empty";
 
-    /// The description of the error for a token that has expired, or that no member has issued.
+    /// The message of the error for a token that has expired, or that no member has issued.
     public static final String INVALID_TOKEN = "etcdserver: invalid auth token";
 
     public static final String STORED_BYTES_LIMIT = "the user would store more than its limit stored-bytes: delete"
@@ -25,7 +25,7 @@ public final class RequestErrors {
 
     public static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
-    /// The description of [Failure#INTERNAL_ERROR].
+    /// The message of the error for [Failure#INTERNAL_ERROR].
     public static final String APPLY_FAILED = "the request has failed because of a defect in the server, and has"
             + " changed nothing: see event=apply_failed in the log of a member";
 
@@ -38,13 +38,16 @@ public final class RequestErrors {
 
     private RequestErrors() {}
 
-    /// @param message for people: what is wrong, and what to do next
-    /// @param reason see [RequestException#reason]
+    /// Creates an error with a machine-readable reason.
+    ///
+    /// @param message the text for people: what is wrong, and what to do next
+    /// @param reason the name by which programs recognize the error; see [RequestException#reason]
     public static RequestException withReason(ErrorKind kind, String message, String reason) {
         return new RequestException(kind, "althing: " + message, reason, false, null);
     }
 
-    /// Returns the [RequestException] that is this failure or one of its causes, or null if there is none.
+    /// Searches a failure and its chain of causes for a [RequestException]. Returns null if there
+    /// is none.
     public static @Nullable RequestException find(@Nullable Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (each instanceof RequestException error) {
@@ -60,7 +63,8 @@ public final class RequestErrors {
         return error == null ? ErrorKind.UNKNOWN : error.kind();
     }
 
-    /// Returns the text of an error for clients that do not compare it with etcd's.
+    /// Returns the message of an error without etcd's prefix. Use it for clients that do not
+    /// compare messages with etcd's.
     public static String plainText(Throwable failure) {
         return isOverloaded(failure)
                 ? "too many requests: the member's queue is full, and the request had no effect; try again later"
@@ -73,13 +77,15 @@ public final class RequestErrors {
         return error == null ? ErrorKind.UNKNOWN.name() : error.getMessage();
     }
 
-    /// Returns whether a request that failed in this process was refused for a reason.
+    /// Returns whether a request failed with a refusal that has this reason. It works only for
+    /// failures in this process, not for those received over gRPC.
     public static boolean hasReason(Throwable failure, Refusal.Reason reason) {
         return of(failure).reason().equals(reason.name());
     }
 
-    /// Returns the error of a request that failed in this process. An [IllegalArgumentException] is about
-    /// the request itself.
+    /// Converts any failure of a request into a [RequestException]. An [IllegalArgumentException]
+    /// means that the request is invalid, and becomes `INVALID_ARGUMENT`. An unexpected exception
+    /// is logged, and becomes `INTERNAL`.
     public static RequestException of(Throwable failure) {
         return switch (failure) {
             case CompletionException outer when outer.getCause() != null -> of(outer.getCause());
@@ -93,7 +99,8 @@ public final class RequestErrors {
         };
     }
 
-    /// The client learns nothing of the cause, so the log has it.
+    /// Logs an unexpected exception, and returns an `INTERNAL` error that does not reveal the cause
+    /// to the client.
     private static RequestException defect(Throwable failure) {
         synchronized (DEFECTS) {
             if (DEFECTS.admit(failure.getClass().getName(), System.nanoTime()) >= 0) {
@@ -184,7 +191,7 @@ public final class RequestErrors {
         };
     }
 
-    /// @throws RequestException if there is a failure
+    /// Throws the error for `failure`, unless `failure` is null.
     public static void throwIfFailed(@Nullable Failure failure) {
         if (failure != null) {
             throw of(failure);
@@ -240,13 +247,15 @@ public final class RequestErrors {
         return new RequestException(ErrorKind.FAILED_PRECONDITION, text);
     }
 
-    /// Unlike [#of(Outcome.Reason)], this sets [RequestException#isNotExecuted].
+    /// Returns the error for a request that the cluster could not serve. Unlike
+    /// [#of(Outcome.Reason)], this method also sets [RequestException#isNotExecuted].
     public static RequestException of(Outcome.Unavailable<?> unavailable) {
         RequestException error = of(unavailable.reason());
         return new RequestException(error.kind(), error.getMessage(), "", unavailable.isDefinite(), null);
     }
 
-    /// Whether a request failed with [Outcome.Reason#OVERLOADED]: it had no effect, and can succeed later.
+    /// Returns whether a request failed with [Outcome.Reason#OVERLOADED]. Such a request had no
+    /// effect, and can succeed later.
     public static boolean isOverloaded(Throwable failure) {
         return TOO_MANY_REQUESTS.equals(messageOf(failure));
     }
@@ -281,8 +290,9 @@ public final class RequestErrors {
         return new RequestException(ErrorKind.INVALID_ARGUMENT, text);
     }
 
-    /// Returns the error that ends a call whose caller has lost a permission. A call from before authentication
-    /// was enabled has no user: its client repeats it, and is then admitted or asked to log in.
+    /// Returns the error that ends an open call whose caller has lost a permission. A call that
+    /// began before authentication was enabled gets `UNAVAILABLE`, so that its client retries it,
+    /// and is then admitted or asked to log in.
     public static RequestException revoked(Failure failure) {
         return failure == Failure.UNAUTHENTICATED
                 ? new RequestException(ErrorKind.UNAVAILABLE, "althing: authentication was enabled: repeat the call")

@@ -3,10 +3,11 @@ package io.althing.platform.error;
 import org.jspecify.annotations.Nullable;
 
 /// The error with which a request fails, in every feature and protocol. [RequestErrors] creates the
-/// common ones, and converts other exceptions.
+/// common ones, and converts other exceptions. A protocol may extend this class to add its own
+/// error code.
 ///
-/// It is an expected result, so it has no stack trace. It has no cause either, because gRPC would
-/// send the status of a cause in place of this error. A protocol may extend it to add its own code.
+/// The exception is an expected result, so it has no stack trace. It has no cause either, because
+/// gRPC would send the status of a cause in place of this error.
 public class RequestException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +16,7 @@ public class RequestException extends RuntimeException {
     private final boolean isNotExecuted;
     private final @Nullable Throwable defect;
 
-    /// @param message for people: what is wrong, and what to do next
+    /// @param message the text for people: what is wrong, and what to do next
     public RequestException(ErrorKind kind, String message) {
         this(kind, message, "", false, null);
     }

@@ -4,9 +4,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Context;
 import java.util.function.LongConsumer;
 
-/// Counts the memory that one gRPC call holds, until the call ends. The server closes the connections
-/// that hold the most before the heap is full. Requests count by themselves; a service adds what it
-/// keeps for its client besides. Any thread; its lock guards its fields.
+/// Tracks the memory that one gRPC call holds, and charges it to the call's connection until the
+/// call ends. When memory runs low, the server closes the connections that hold the most.
+///
+/// Requests are counted automatically. A service calls [#hold] for anything else that it keeps for
+/// its client. Thread-safe.
 public final class CallMemory {
     static final Context.Key<CallMemory> CURRENT = Context.key("althing-call-memory");
 
@@ -28,12 +30,14 @@ public final class CallMemory {
         this.connection = connection;
     }
 
-    /// Returns the memory of the call that the current thread handles. Outside of a call it counts nothing.
+    /// Returns the tracker of the gRPC call that the current thread is handling. Outside of a call,
+    /// returns a tracker that charges nothing.
     public static CallMemory current() {
         return CURRENT.get() instanceof CallMemory memory ? memory : new CallMemory(_ -> {});
     }
 
-    /// Counts bytes that are held from now on; a negative number gives them back.
+    /// Adds bytes to the memory that the call holds. A negative number releases them. Everything is
+    /// released when the call ends.
     public void hold(long bytes) {
         synchronized (this) {
             if (isOver || bytes == 0) {
@@ -49,12 +53,14 @@ public final class CallMemory {
         isClaimed = false;
     }
 
-    /// Returns the memory of the call's latest request, for work that keeps it after the call has ended.
+    /// Returns the estimated memory of the call's latest request. Use it to account for work that
+    /// keeps the request after the call has ended.
     public synchronized long requestBytes() {
         return requestBytes;
     }
 
-    /// Returns [#requestBytes] once and then 0, so that a request with many reads counts only once.
+    /// Returns [#requestBytes] the first time that it is called for a request, and 0 afterwards. So
+    /// a request that queues several reads is counted only once.
     public synchronized long claimRequest() {
         long bytes = isClaimed ? 0 : requestBytes;
         isClaimed = true;

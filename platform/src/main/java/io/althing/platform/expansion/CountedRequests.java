@@ -27,23 +27,27 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Passes the requests of a gRPC method through an [Expansion] before they are parsed. A request that is
-/// refused, or cannot be parsed, ends its call with a status; gRPC itself would log a stack trace for each.
+/// Checks the requests of a gRPC method with an [Expansion] before they are parsed, and charges
+/// their memory to the [CallMemory]. A request that is refused or malformed ends its call with an
+/// error status. Left to itself, gRPC would log a stack trace for each such request.
 public final class CountedRequests implements ServerCallHandler<InputStream, InputStream> {
-    /// On a connection: counts bytes of memory that are held for it, or gives them back if the number is
-    /// negative. Any thread may call it. The listener sets it.
+    /// The connection attribute that receives the changes of the memory held for that connection,
+    /// in bytes; a negative number is a release. The server's listener sets it. Any thread may call
+    /// the consumer.
     public static final Attributes.Key<LongConsumer> CONNECTION_MEMORY = Attributes.Key.create("connection-memory");
 
-    /// The most elements that are reckoned for a request with a parser of its own.
+    /// The maximum number of elements assumed when estimating the memory of a request that has a
+    /// custom parser.
     private static final int OWN_PARSER_ELEMENTS = 256;
 
-    /// A call of a gateway may always hold this much: its connection has only one at a time.
+    /// A gateway call up to this size is never refused for lack of memory, because an HTTP/1.1
+    /// connection has only one call at a time.
     private static final long SMALL_CALL_BYTES = 64 << 10;
 
     private static final Status NO_MEMORY = Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
 
-    /// gRPC's own marshaller for streams wraps them in a buffer, through which coalesced responses cannot
-    /// be sent.
+    /// A marshaller that passes streams through unchanged. gRPC's own would wrap them in a buffer,
+    /// which breaks the responses of `CoalescingMarshaller`.
     private static final MethodDescriptor.Marshaller<InputStream> UNCHANGED = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(InputStream message) {
@@ -58,10 +62,12 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
 
     private final ServerCallHandler<InputStream, InputStream> next;
 
-    /// Null for a method with a parser of its own, which then counts by itself.
+    /// The protobuf type of the requests. It is null for a method with a custom parser, which must
+    /// count the elements itself.
     private final @Nullable Descriptor type;
 
-    /// The bytes that calls without [#CONNECTION_MEMORY] may still hold together.
+    /// The remaining shared budget, in bytes, of the calls whose connection has no
+    /// [#CONNECTION_MEMORY].
     private final AtomicLong freeBytes;
 
     private CountedRequests(
@@ -71,14 +77,17 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
         this.type = type;
     }
 
-    /// Returns a service whose requests are counted. The server does this for all services of protocols.
+    /// Wraps a service so that its requests are checked and counted. The server does this for the
+    /// services of all protocols.
     public static ServerServiceDefinition of(ServerServiceDefinition service) {
         return of(service, new AtomicLong(Long.MAX_VALUE / 2));
     }
 
-    /// For a gateway, whose calls have no connection that could be closed.
+    /// Wraps a service for use by a gateway. The gateway's calls have no connection of their own
+    /// that the server could close, so they share a budget instead.
     ///
-    /// @param freeBytes the memory of all its calls together; a large call beyond it is ended
+    /// @param freeBytes the remaining budget of all the gateway's calls; a large call that exceeds
+    ///     it fails with `RESOURCE_EXHAUSTED`
     @SuppressWarnings("unchecked") // All methods of the service that gRPC returns have streams as messages.
     public static ServerServiceDefinition of(ServerServiceDefinition service, AtomicLong freeBytes) {
         ServerServiceDefinition unparsed = ServerInterceptors.useMarshalledMessages(service, UNCHANGED);
@@ -117,15 +126,15 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
         };
     }
 
-    /// The parser takes a faster way if it knows the length.
+    /// The bytes of a request as a stream of known length, which protobuf parses faster.
     private static final class CopiedRequest extends ByteArrayInputStream implements KnownLength {
         CopiedRequest(byte[] bytes) {
             super(bytes);
         }
     }
 
-    /// Ignores what its service sends after the call was refused. The lock guards the call: a service may
-    /// send from another thread meanwhile.
+    /// A call that ignores whatever its service sends after the call was refused. The methods are
+    /// synchronized, because the service may be sending from another thread at that moment.
     private static final class RefusableCall extends SimpleForwardingServerCall<InputStream, InputStream> {
         volatile boolean isOverMemory;
 
@@ -165,7 +174,8 @@ public final class CountedRequests implements ServerCallHandler<InputStream, Inp
         private final CallMemory memory;
         private boolean isRefused;
 
-        /// A service may keep a request until the call ends, such as the first one of a stream.
+        /// The memory of the largest request so far. It stays charged, because a service may keep a
+        /// request until the call ends, such as the first request of a stream.
         private long largestBytes;
 
         Counter(RefusableCall call, CallMemory memory, ServerCall.Listener<InputStream> service) {

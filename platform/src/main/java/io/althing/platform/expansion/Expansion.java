@@ -12,11 +12,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 
-/// Counts what one request grows to in memory, before it does: a few bytes can stand for megabytes when
-/// they are decompressed, and two bytes for an object when they are parsed. Use one instance for all
-/// parts of a request, on one thread at a time.
+/// Protects against requests that are small on the wire but huge in memory. A few bytes can
+/// decompress to megabytes, and two bytes can parse to an object. This class counts the growth
+/// before it happens. Use one instance for all parts of a request. Not thread-safe.
 ///
-/// Beyond a limit, the methods throw a [RequestException] with the code `INVALID_ARGUMENT`.
+/// When a limit is exceeded, the methods throw a [RequestException] of the kind `INVALID_ARGUMENT`.
 public final class Expansion {
     @Limit(of = "decompressed parts of one request together", unit = Limit.Unit.BYTES)
     public static final int INFLATED_BYTES_MAX = 4 << 20;
@@ -27,16 +27,17 @@ public final class Expansion {
     @Limit(of = "levels of nesting of a request in protobuf or JSON")
     public static final int DEPTH_MAX = 100;
 
-    /// An estimate of the memory of a parsed element, without its text.
+    /// The estimated memory of one parsed element, not counting its text.
     static final int ELEMENT_BYTES = 96;
 
     private int inflatedBytes;
     private long elements;
 
-    /// Returns the content of data in GZIP. Authorise the request first: this takes milliseconds.
+    /// Decompresses GZIP data within the request's limit. This can take milliseconds, so authorise
+    /// the request first.
     ///
-    /// @param bytesMax no more than this is returned; the rest is not decompressed
-    /// @throws IOException if the data are not in GZIP
+    /// @param bytesMax the maximum number of bytes to return; the rest is not decompressed
+    /// @throws IOException if the data is not valid GZIP
     public byte[] gunzip(InputStream compressed, int bytesMax) throws IOException {
         try (var in = new GZIPInputStream(compressed)) {
             byte[] plain = in.readNBytes(Math.min(bytesMax, INFLATED_BYTES_MAX - inflatedBytes + 1));
@@ -60,7 +61,8 @@ public final class Expansion {
         return elements;
     }
 
-    /// Counts the elements of a text in JSON before it is parsed. It leaves errors of syntax to the parser.
+    /// Counts the elements of a JSON text, and checks its depth. Call this before parsing. It does
+    /// not report syntax errors.
     public void countJson(CharSequence json) {
         int depth = 0;
         char last = ',';
@@ -76,7 +78,8 @@ public final class Expansion {
                 case ',' -> countElements(1);
                 case '"', '\'', '/', '#', ';' -> {
                     if (next != '"' || "{[,:".indexOf(last) < 0) {
-                        // A lenient parser may see other strings from here on than this method would.
+                        // This is not strict JSON, so a lenient parser may disagree about where strings begin.
+                        // Count the worst case.
                         countElements(json.chars()
                                 .skip(i - 1)
                                 .filter(each -> "{[,;".indexOf(each) >= 0)
@@ -99,9 +102,9 @@ public final class Expansion {
         return i + 1;
     }
 
-    /// Counts the fields of a message in protobuf before it is parsed, also unknown ones.
+    /// Counts the fields of a protobuf message before it is parsed, including unknown fields.
     ///
-    /// @throws IOException if the bytes are no such message
+    /// @throws IOException if the bytes are not a valid message
     void countProtobuf(Descriptor type, byte[] message) throws IOException {
         countFields(type, CodedInputStream.newInstance(message), 1);
     }

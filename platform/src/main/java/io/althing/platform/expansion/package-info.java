@@ -1,4 +1,5 @@
-/// Limits what a request may grow to when it is decompressed or parsed.
+/// Limits how much memory a request can take once it is decompressed and parsed, so that a small
+/// message cannot exhaust the heap.
 @NullMarked
 package io.althing.platform.expansion;
 

@@ -9,40 +9,47 @@ import io.althing.store.module.StateMachineModule;
 import java.io.IOException;
 import java.util.List;
 
-/// One area of the product, such as locks or messages: its replicated state and the services over it.
-/// The server finds it through `META-INF/services/io.althing.platform.feature.Feature` and needs no
-/// change for it.
+/// The plug-in interface for one area of the product, such as locks or messages. A feature consists
+/// of replicated state and the services that use it. To add a feature, list the implementing class
+/// in `META-INF/services/io.althing.platform.feature.Feature`. The server needs no change.
 ///
-/// A feature is always on, so its background work runs whichever protocols a member serves. Tools
-/// that only open a store load it too: its constructor has no parameters and does no work.
+/// A feature is always on, so its background work runs regardless of which protocols a member
+/// serves. Tools that only open a store instantiate it too, so its constructor must have no
+/// parameters and do no work.
 public interface Feature {
-    /// Returns lower-case letters and digits that no other feature has.
+    /// Returns the feature's unique name: a lower-case letter, followed by lower-case letters and
+    /// digits.
     String name();
 
-    /// Returns the state machines, each with a keyspace of its own.
+    /// Returns the state machines that hold the feature's replicated state. Each has its own
+    /// keyspace.
     List<StateMachineModule> stateMachines();
 
-    /// Returns the background work. A member runs it after [#start], and the simulator without it.
+    /// Returns the controllers that do the feature's background work. A member starts them after
+    /// [#start]. The simulator runs them without calling [#start].
     default List<ControllerSpec> controllers() {
         return List.of();
     }
 
-    /// Returns the kinds of names that the console's search finds.
+    /// Returns the sources through which the console's search finds the names of this feature's
+    /// objects.
     default List<NameSource> nameSources() {
         return List.of();
     }
 
-    /// Returns the settings, always the same ones. Their flags have no prefix, so each name must
-    /// differ from all other flags of the server.
+    /// Returns the settings that operators can set for this feature. Every call must return the
+    /// same settings. Their flags have no prefix, so each name must differ from all other flags of
+    /// the server.
     default List<ProtocolSetting<?>> settings() {
         return List.of();
     }
 
-    /// Starts the services over a running member, before any protocol that can be turned off.
+    /// Starts the feature's services on a running member. Features start before all protocols that
+    /// can be turned off.
     ///
-    /// @param settings has the values of [#settings]
-    /// @throws IOException if the feature cannot run here; the message has the reason and what to
-    ///     do. The member does not start then
+    /// @param settings the values of [#settings]
+    /// @throws IOException if the feature cannot run here. The member then does not start, so the
+    ///     message must give the reason and say what to do
     default RunningFeature start(ProtocolContext context, ProtocolSettings settings) throws IOException {
         return new RunningFeature() {};
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 
-/// The features on the class path.
+/// Finds the [Feature]s on the class path.
 public final class Features {
     private static final List<Feature> INSTALLED = load();
 
@@ -18,7 +18,7 @@ public final class Features {
         return INSTALLED;
     }
 
-    /// Returns the state machines of all features, with which a store is opened.
+    /// Returns the state machines of all features. Pass them when you open a store.
     ///
     /// @throws IllegalArgumentException if two of them have the same number or name
     public static StateMachineModules stateMachines() {
@@ -29,7 +29,8 @@ public final class Features {
 
     private static List<Feature> load() {
         Map<String, Feature> byName = new TreeMap<>();
-        // The loader of the interface, not that of the thread: both must know the same interface.
+        // Use the interface's class loader rather than the thread's, so that the features implement this same
+        // interface.
         for (Feature feature : ServiceLoader.load(Feature.class, Feature.class.getClassLoader())) {
             String name = feature.name();
             if (!name.matches("[a-z][a-z0-9]*") || byName.put(name, feature) != null) {

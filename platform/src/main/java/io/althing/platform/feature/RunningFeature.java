@@ -7,12 +7,12 @@ import io.althing.platform.metrics.PrometheusText;
 import io.grpc.BindableService;
 import java.util.List;
 
-/// The services of a feature at one member.
+/// The services of a feature at one member, as [Feature#start] returns them.
 ///
-/// The server asks for services and routes once, after the start. At a stop it calls [#drain], closes
-/// the ports, and then calls [#close].
+/// The server calls the methods that return services and routes once, after the start. At shutdown
+/// it calls [#drain], closes the ports, and then calls [#close].
 public interface RunningFeature extends MetricsSource, AutoCloseable {
-    /// Returns a feature that has these native services, and nothing else that runs.
+    /// Creates a running feature that only serves these native services, and needs no shutdown.
     static RunningFeature serving(BindableService... services) {
         return new RunningFeature() {
             @Override
@@ -22,29 +22,32 @@ public interface RunningFeature extends MetricsSource, AutoCloseable {
         };
     }
 
-    /// Returns the feature's part of the native API: services that are generated from `.proto` files.
-    /// Each method declares its permission there with the option `althing.v1.method`, and is served as
-    /// JSON too. Callers are authenticated before a handler runs. Handlers run on the event loop of all
-    /// clients and must not block.
+    /// Returns the feature's part of the native API: gRPC services that are generated from `.proto`
+    /// files. Each method must declare its permission there with the option `althing.v1.method`. It
+    /// is served as JSON too. Callers are authenticated before a handler runs. Handlers run on the
+    /// event loop that all clients share, and must not block.
     default List<BindableService> nativeServices() {
         return List.of();
     }
 
-    /// Returns further paths on the client port.
+    /// Returns additional HTTP routes that the feature serves on the client port.
     default List<HttpRoute> httpRoutes() {
         return List.of();
     }
 
-    /// Adds to what operators see of this member's clients. Any thread; must not block.
+    /// Adds the feature's information about this member's clients to the response of
+    /// `Activity.Look`. May be called from any thread, and must not block.
     default void describeActivity(LookActivityResponse.Builder activity) {}
 
     @Override
     default void writeMetrics(PrometheusText out) {}
 
-    /// Ends streams, so that their clients continue at another member. Does not block.
+    /// Ends the feature's open streams at shutdown, so that their clients continue at another
+    /// member. Must not block.
     default void drain() {}
 
-    /// Stops the background work. Connections are closed; the member still runs.
+    /// Stops the feature's own background work, and releases its resources. At this point
+    /// connections are closed, but the member is still running.
     @Override
     default void close() {}
 }

@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Calls use the same services as those of gRPC clients, with the same checks.
 public final class JsonGateway implements AutoCloseable {
-    /// The one path among those of the native routes that is no call: it has their description.
+    /// The path of the OpenAPI document. It is the only path below those of the native routes that
+    /// is not a gRPC call.
     public static final String OPENAPI_PATH = "/althing/v1/openapi.json";
 
     private static final Metadata.Key<String> AUTHORIZATION =
@@ -64,11 +65,13 @@ public final class JsonGateway implements AutoCloseable {
     @SuppressWarnings("UnnecessaryLambda") // One named instance stands for no action.
     private static final Runnable NO_ACTION = () -> {};
 
-    /// Receives the response. Used by one thread at a time.
+    /// The HTTP connection to which the gateway writes a response. Only one thread at a time calls
+    /// it.
     public interface Sink {
         /// Sends a complete response.
         ///
-        /// @param sent run once the response was sent, or cannot be sent any more
+        /// @param sent must be run once the response was sent, or can no longer be sent; it
+        ///     releases the response's memory
         void answer(int httpStatus, String json, Runnable sent);
 
         /// Sends the next line of a streamed response.
@@ -77,13 +80,14 @@ public final class JsonGateway implements AutoCloseable {
         /// Ends a streamed response.
         void end();
 
-        /// Whether it can take more lines now. When it can again, call [Exchange#resume].
+        /// Returns whether the sink can accept more lines now. After returning false, call
+        /// [Exchange#resume] when it can again.
         boolean isReady();
     }
 
-    /// A request in progress.
+    /// A handle to a request in progress.
     public interface Exchange {
-        /// Continues, because the sink can take more lines.
+        /// Resumes a streamed response after the sink has become ready again.
         void resume();
 
         /// Cancels the call, because the client is gone.
@@ -97,8 +101,10 @@ public final class JsonGateway implements AutoCloseable {
     private final ManagedChannel channel;
     private final WebGateway webGateway;
 
-    /// @param routes paths of methods of these services
-    /// @param budget memory for the responses of the services and their JSON
+    /// Starts a gateway to the given services.
+    ///
+    /// @param routes the HTTP paths for the methods of the services
+    /// @param budget the memory budget for responses while they are converted and sent
     public JsonGateway(List<ServerServiceDefinition> services, List<JsonRoute> routes, ResponseBudget budget) {
         routes.forEach(route -> this.routes.put(route.path(), route));
         this.roots = routes.stream().map(route -> root(route.path())).collect(Collectors.toUnmodifiableSet());
@@ -120,7 +126,7 @@ public final class JsonGateway implements AutoCloseable {
         webGateway = new WebGateway(services, channel, budget);
     }
 
-    /// Returns the same services in the format of gRPC-Web.
+    /// Returns the gateway that serves the same services as gRPC-Web.
     public WebGateway web() {
         return webGateway;
     }
@@ -134,13 +140,14 @@ public final class JsonGateway implements AutoCloseable {
         return routes.containsKey(path);
     }
 
-    /// Whether a path begins like one of the routes, such as with `/v3`, though it may not be served.
+    /// Returns whether a path belongs to this gateway because its first segment, such as `/v3`, is
+    /// that of a route. The path itself need not exist.
     public boolean isResponsibleFor(String path) {
         return roots.contains(root(path)) && !path.equals(OPENAPI_PATH);
     }
 
-    /// Returns the JSON of the error for a path that is not served, with the nearest one that is;
-    /// empty unless the path begins like those of strict routes.
+    /// Returns the JSON error for an unknown path, with a suggestion of the most similar path.
+    /// Returns empty unless the path's first segment is that of a strict route.
     public Optional<String> unknownPathError(String path) {
         List<String> served = routes.values().stream()
                 .filter(route -> route.isStrict() && root(route.path()).equals(root(path)))
@@ -156,18 +163,23 @@ public final class JsonGateway implements AutoCloseable {
         return end < 0 ? path : path.substring(0, end);
     }
 
-    /// Starts the call of a path.
+    /// Starts the gRPC call that a path maps to. The response goes to `sink`.
     ///
-    /// @param authorization value of the header `authorization`, which is a token; null without it
-    /// @param body a request in JSON; streams take several, one after the other; blank stands for
-    ///     an empty request
+    /// @param authorization the value of the header `Authorization`, which is a token; null if the
+    ///     header is missing
+    /// @param body the request in JSON. For a client stream, it may have several objects, one after
+    ///     the other. A blank body is an empty request
     /// @throws IllegalArgumentException if the path is not served
     public Exchange open(String path, @Nullable String authorization, String body, Sink sink) {
         return open(path, "", authorization, "", body, sink);
     }
 
-    /// @param parameter name of the first query parameter; empty if there is none
-    /// @param address IP address of the client; empty if it is unknown
+    /// Starts a call like [#open(String, String, String, Sink)], with more details of the HTTP
+    /// request.
+    ///
+    /// @param parameter the name of the first query parameter, which a strict route refuses; empty
+    ///     if there is none
+    /// @param address the IP address of the client; empty if it is unknown
     public Exchange open(
             String path, String parameter, @Nullable String authorization, String address, String body, Sink sink) {
         JsonRoute route = routes.get(path);
@@ -280,8 +292,8 @@ public final class JsonGateway implements AutoCloseable {
             call.start(this, headers);
             call.request(1);
             requests.forEach(call::sendMessage);
-            // To a native stream in both directions, the end of the requests means that the client wants
-            // no more responses. A client of HTTP/1.1 says so by closing its connection.
+            // A bidirectional stream of the native API ends when its requests end, so keep it open. An HTTP/1.1
+            // client ends such a stream by closing its connection.
             if (!route.isStrict() || route.method().getType() != MethodType.BIDI_STREAMING) {
                 call.halfClose();
             }
@@ -344,7 +356,8 @@ public final class JsonGateway implements AutoCloseable {
             }
         }
 
-        /// The text still begins with etcd's, which clients look for.
+        /// Appends instructions for logging in to an authentication error of a strict route. The
+        /// message still begins with etcd's text, which clients look for.
         private Status withLoginHint(Status status) {
             String text = String.valueOf(status.getDescription());
             boolean needsLogin = text.equals(RequestErrors.USER_EMPTY) || text.equals(RequestErrors.INVALID_TOKEN);
@@ -359,7 +372,7 @@ public final class JsonGateway implements AutoCloseable {
                 }
                 isPaused = false;
             }
-            // Without the lock: this runs the service, which may hold a lock of its own while it sends.
+            // Call this outside the lock: it runs the service, which may hold a lock of its own while it sends.
             call.request(1);
         }
 

@@ -14,20 +14,25 @@ import io.althing.platform.settings.Spelling;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Refuses fields, values of enums and query parameters that a request does not have, and bytes
-/// that are not Base64. Protobuf's parser says neither where they are nor what is right.
+/// Builds helpful errors for mistakes in JSON requests: unknown fields, enum values, paths and
+/// query parameters, and bytes that are not Base64. Unlike protobuf's parser, it says where the
+/// mistake is, and what would be valid.
 final class KnownNames {
     private static final int QUOTED_CHARS_MAX = 64;
     private static final Pattern BASE64_DIGITS = Pattern.compile("[A-Za-z0-9+/_-]*");
 
     private KnownNames() {}
 
-    /// @throws RequestException if the JSON has a name that the message does not have
+    /// Checks a request against its message type.
+    ///
+    /// @throws RequestException if the JSON has an unknown field or enum value, or bytes that are
+    ///     not Base64
     static void check(Descriptor message, JsonElement json) {
         checkObject(message, json, "");
     }
 
-    /// The parser refuses values of another type afterwards.
+    /// Checks the fields of an object. A value that is not an object is skipped, because protobuf's
+    /// parser refuses it later.
     private static void checkObject(Descriptor message, JsonElement json, String prefix) {
         if (!(json instanceof JsonObject object)) {
             return;
@@ -62,7 +67,8 @@ final class KnownNames {
         }
     }
 
-    /// Protobuf's parser takes both alphabets, with any padding.
+    /// Returns whether protobuf's parser accepts a value as bytes. It accepts both the standard and
+    /// the URL-safe alphabet, with any padding.
     private static boolean isBase64(JsonElement value) {
         if (!(value instanceof JsonPrimitive)) {
             return false;
@@ -93,7 +99,8 @@ final class KnownNames {
         }
     }
 
-    /// Returns the error for a query parameter: all arguments are in the body.
+    /// Returns the error for a request that has a query parameter. All arguments belong in the
+    /// body.
     static RequestException parameter(Descriptor message, String name) {
         return refusal(
                 "the query parameter " + cut(name) + " is not read: send a field in the JSON body",

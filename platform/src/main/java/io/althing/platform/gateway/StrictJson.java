@@ -12,23 +12,24 @@ import java.io.StringReader;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Checks JSON strictly, because the parser that reads it afterwards is lenient. Refuses duplicate
-/// names in an object, as parsers differ in which value they take, and nesting that is deeper than
-/// any message needs.
+/// Validates JSON strictly before a lenient parser reads it. It also refuses duplicate names in an
+/// object, because parsers disagree on which value wins, and nesting that is deeper than any
+/// message needs.
 final class StrictJson {
     @Limit(of = "nesting of a JSON request")
     private static final int DEPTH_MAX = 64;
 
     private StrictJson() {}
 
-    /// @param text objects, one after the other
-    /// @throws JsonParseException if the text is not that, has a duplicate name or too many elements
+    /// Checks that a text is a sequence of valid JSON objects.
+    ///
+    /// @throws JsonParseException if it is not, or if it has a duplicate name or too many elements
     static void check(String text) {
         try (JsonReader reader = new JsonReader(new StringReader(text))) {
             new Expansion().countJson(text);
             reader.setNestingLimit(DEPTH_MAX);
             while (true) {
-                // A strict reader does not accept a second object.
+                // Peek leniently, because a strict reader does not accept a second top-level object.
                 reader.setStrictness(Strictness.LENIENT);
                 JsonToken next = reader.peek();
                 if (next == JsonToken.END_DOCUMENT) {
@@ -64,7 +65,7 @@ final class StrictJson {
         }
     }
 
-    /// A lone surrogate is not a character and cannot be encoded as UTF-8.
+    /// Refuses a string with a lone surrogate, which cannot be encoded as UTF-8.
     private static void requireUnicode(String text) {
         boolean hasLoneSurrogate = text.codePoints().anyMatch(point -> point >= 0xD800 && point <= 0xDFFF);
         if (hasLoneSurrogate) {

@@ -29,26 +29,30 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Calls use the same services as those of gRPC clients, with the same checks.
 public final class WebGateway {
-    /// The content type of responses. That of requests begins with it.
+    /// The content type of responses. The content type of a request must begin with it.
     public static final String CONTENT_TYPE = "application/grpc-web+proto";
 
     private static final byte MESSAGE = 0;
     private static final byte TRAILERS = (byte) 0x80;
 
-    /// A byte for the kind, and the length in four bytes.
+    /// The size of a frame's header: one byte for the kind of frame, and four for its length.
     private static final int FRAME_HEAD_BYTES = 5;
 
     private static final Pattern METADATA_NAME = Pattern.compile("[a-z0-9._-]+(?<!-bin)");
 
-    /// Headers that concern the connection or the body, not the call. A client that waits no longer
-    /// closes its connection, so its deadline is not needed either.
+    /// The HTTP headers that are not passed on as gRPC metadata, because they describe the
+    /// connection or the body. The deadline is dropped too: a client that stops waiting closes its
+    /// connection.
     private static final Set<String> OF_HTTP = Set.of(
             "connection", "host", "expect", "content-length", "content-type", "transfer-encoding", "grpc-timeout");
 
-    /// Receives the response.
+    /// The HTTP connection to which the gateway writes a response.
     public interface Sink {
-        /// @param body goes with the status 200, also after an error
-        /// @param sent run once the response was sent, or cannot be sent any more
+        /// Sends the response. Its HTTP status must be 200 even for an error, because the body has
+        /// the gRPC status.
+        ///
+        /// @param sent must be run once the response was sent, or can no longer be sent; it
+        ///     releases the response's memory
         void answer(byte[] body, Runnable sent);
     }
 
@@ -56,7 +60,7 @@ public final class WebGateway {
     private final Channel channel;
     private final ResponseBudget budget;
 
-    /// @param channel to these services
+    /// @param channel the in-process channel to `services`
     WebGateway(List<ServerServiceDefinition> services, Channel channel, ResponseBudget budget) {
         this.methods = services.stream()
                 .flatMap(service -> service.getMethods().stream())
@@ -66,12 +70,13 @@ public final class WebGateway {
         this.budget = budget;
     }
 
-    /// Starts a call.
+    /// Starts a unary call. The response, or the error, goes to `sink`.
     ///
-    /// @param method with its service, such as `etcdserverpb.KV/Range`
-    /// @param headers with names in lower case; they are the metadata of the call
-    /// @param address IP address of the client; empty if it is unknown
-    /// @param body one frame with the request
+    /// @param method the full name of the method, such as `etcdserverpb.KV/Range`
+    /// @param headers the HTTP headers, with names in lower case; they become the metadata of the
+    ///     call
+    /// @param address the IP address of the client; empty if it is unknown
+    /// @param body one gRPC-Web frame with the request
     public JsonGateway.Exchange open(
             String method, Iterable<Map.Entry<String, String>> headers, String address, byte[] body, Sink sink) {
         WebCall call = new WebCall(method, sink);
@@ -151,7 +156,7 @@ public final class WebGateway {
 
         void start(byte[] request, Metadata headers) {
             call.start(this, headers);
-            // The second one lets gRPC report the end of the call.
+            // Request two messages, because gRPC reports the end of the call only if more are requested.
             call.request(2);
             call.sendMessage(request);
             call.halfClose();

@@ -1,5 +1,5 @@
-/// Serves gRPC services over HTTP/1.1, as JSON and as gRPC-Web. It calls them like any other
-/// client.
+/// Serves gRPC services over HTTP/1.1, as JSON and as gRPC-Web. The gateways call the services
+/// through an in-process gRPC channel, so the same checks apply as for any other client.
 @NullMarked
 package io.althing.platform.gateway;
 

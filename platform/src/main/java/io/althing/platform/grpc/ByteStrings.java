@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.althing.store.data.Bytes;
 
-/// Conversion between the store's bytes and protobuf's.
+/// Converts between the store's [Bytes] and protobuf's [ByteString].
 public final class ByteStrings {
     private ByteStrings() {}
 
@@ -12,7 +12,7 @@ public final class ByteStrings {
         return Bytes.wrap(value.toByteArray());
     }
 
-    /// Shares the array: both sides are immutable.
+    /// Converts without copying, which is safe because both types are immutable.
     public static ByteString toByteString(Bytes value) {
         return UnsafeByteOperations.unsafeWrap(value.array());
     }

@@ -11,10 +11,11 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.util.concurrent.CompletableFuture;
 
-/// Delays calls until this member has applied what was committed when it started. Before that, its
-/// data and permissions may be older than what clients have seen. Without a leader a call ends with
-/// that error after the timeout of a request. In a new cluster, calls also wait until it accepts requests
-/// to state machine modules.
+/// Delays calls until this member has caught up, which means that it has applied everything that
+/// was committed when it started. Until then, its data and permissions may be older than what
+/// clients have already seen. If no leader appears within the request timeout, the call fails.
+///
+/// In a new cluster, calls also wait until the cluster accepts requests to state machine modules.
 public final class CatchUpInterceptor implements ServerInterceptor {
     private final GrpcMethodPolicy policy;
     private final Member member;

@@ -7,11 +7,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
 
-/// Allocates buffers with space for all messages of [CoalescingMarshaller], where gRPC requests
-/// space for the first one only.
+/// A Netty allocator that makes gRPC's write buffers large enough for a whole batch of
+/// [CoalescingMarshaller]. gRPC itself requests space only for the batch's first message.
 ///
-/// A server whose connections use this allocator ([#ALLOCATOR]) adds [#transportFilter]; only its
-/// messages are coalesced.
+/// A server that uses [#ALLOCATOR] must also add [#transportFilter]. Messages may be coalesced only
+/// on connections that this filter has marked.
 public final class CoalescingBufferAllocator extends AbstractByteBufAllocator {
     public static final ByteBufAllocator ALLOCATOR = new CoalescingBufferAllocator();
 
@@ -23,7 +23,7 @@ public final class CoalescingBufferAllocator extends AbstractByteBufAllocator {
         super(true);
     }
 
-    /// Marks the connections that have this allocator.
+    /// Returns a filter that marks each connection as using this allocator; see [#areUsed].
     public static ServerTransportFilter transportFilter() {
         return new ServerTransportFilter() {
             @Override

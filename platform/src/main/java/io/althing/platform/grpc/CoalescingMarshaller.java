@@ -12,20 +12,21 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Messages of a stream that are sent together, at least one.
+/// Sends a non-empty list of stream messages in a single gRPC write. Clients see ordinary, separate
+/// messages.
 ///
-/// gRPC spends a buffer, a frame, a promise and a queue entry on each message, which is most of the
-/// cost of a small event. Therefore it gets several messages as one: it writes the length of the
-/// first in front, and the others follow with theirs, as gRPC's protocol defines
-/// (Length-Prefixed-Message in "gRPC over HTTP2"). Clients see no difference.
+/// For each message, gRPC allocates a buffer, a frame, a promise and a queue entry, which is most
+/// of the cost of a small event. This marshaller therefore presents the whole list to gRPC as its
+/// first message. gRPC writes the length prefix of that message. The marshaller appends the other
+/// messages with their own prefixes (Length-Prefixed-Message in "gRPC over HTTP2").
 ///
-/// gRPC requests a buffer of the size of the first message, which must be below 1 MiB, its maximum;
-/// [CoalescingBufferAllocator] adds space for the others.
+/// gRPC allocates a buffer for the size of the first message, which must be below its maximum of 1
+/// MiB. [CoalescingBufferAllocator] adds the space for the other messages.
 public final class CoalescingMarshaller<M extends Message> implements Marshaller<List<M>> {
     private static final int PREFIX_BYTES = 5;
 
-    /// Passed from the request for the length to the one for the buffer, which gRPC makes on the
-    /// same thread.
+    /// The extra buffer space that the current batch needs. It is set when gRPC asks for the
+    /// message's length, and read when gRPC then allocates the buffer on the same thread.
     private static final ThreadLocal<int[]> EXTRA_BYTES = ThreadLocal.withInitial(() -> new int[1]);
 
     private final Marshaller<M> single;
@@ -36,7 +37,8 @@ public final class CoalescingMarshaller<M extends Message> implements Marshaller
         this.single = ProtoUtils.marshaller(prototype);
     }
 
-    /// Returns how many bytes the buffer that is requested now needs in addition.
+    /// Returns how many extra bytes the buffer that this thread is allocating needs, and resets
+    /// that number.
     public static int takeExtraCapacity() {
         int[] extra = EXTRA_BYTES.get();
         int bytes = extra[0];
@@ -44,7 +46,8 @@ public final class CoalescingMarshaller<M extends Message> implements Marshaller
         return bytes;
     }
 
-    /// The number of messages that gRPC does not count, because they were not the first.
+    /// Returns the number of sent messages that gRPC has not counted, because they were not the
+    /// first of their batch.
     public long uncounted() {
         return uncounted.sum();
     }
@@ -80,14 +83,16 @@ public final class CoalescingMarshaller<M extends Message> implements Marshaller
             return othersBytes + PREFIX_BYTES * others.size();
         }
 
-        /// The length of the first message, which gRPC writes in front.
+        /// Returns the length of only the first message, which gRPC writes as the prefix. Also
+        /// records the space that the other messages need.
         @Override
         public int available() {
             EXTRA_BYTES.get()[0] = othersOnWireBytes();
             return first.getSerializedSize();
         }
 
-        /// Returns the length of the first message: gRPC compares it with the one from before.
+        /// Writes all messages, but returns the length of only the first, because gRPC checks the
+        /// result against [#available].
         @Override
         public int drainTo(OutputStream target) throws IOException {
             byte[] bytes = new byte[first.getSerializedSize() + othersOnWireBytes()];
@@ -95,7 +100,7 @@ public final class CoalescingMarshaller<M extends Message> implements Marshaller
             first.writeTo(out);
             for (M message : others) {
                 out.write((byte) 0);
-                // Protobuf uses the opposite byte order.
+                // gRPC's length prefix is big-endian, whereas protobuf writes little-endian.
                 out.writeFixed32NoTag(Integer.reverseBytes(message.getSerializedSize()));
                 message.writeTo(out);
             }

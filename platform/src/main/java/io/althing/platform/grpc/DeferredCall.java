@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A call that an interceptor starts or refuses later, from any thread. It stores the events of the
-/// call until then.
+/// Lets an interceptor decide later, on any thread, whether to [#start] or [#refuse] a call. Until
+/// then it buffers the call's events, such as incoming messages.
 public final class DeferredCall<Q, A> extends ServerCall.Listener<Q> {
     private final ServerCall<Q, A> call;
     private final Metadata headers;
@@ -32,7 +32,7 @@ public final class DeferredCall<Q, A> extends ServerCall.Listener<Q> {
             try {
                 started = next.startCall(call, headers);
             } catch (RuntimeException e) {
-                // As gRPC's server does, which starts the call otherwise.
+                // Report the exception as gRPC's server would if it had started the call itself.
                 refuse(Status.UNKNOWN.withCause(e));
                 return;
             }

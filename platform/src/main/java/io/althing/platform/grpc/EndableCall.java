@@ -7,8 +7,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 
-/// A call that can end while its handler writes to it: later messages of the handler are
-/// dropped. The lock guards the end against a write in progress.
+/// A call that an interceptor can close at any time, even while its handler is sending from another
+/// thread. After that, the handler's messages are dropped.
 public final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     @GuardedBy("this")
     private boolean isClosed;
@@ -39,7 +39,8 @@ public final class EndableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
     }
 
-    /// Returns the listener of a handler, which also runs a task at the end of the call, whatever ended it.
+    /// Wraps a listener so that `release` runs when the call ends, whether it completes or is
+    /// cancelled.
     public static <Q> ServerCall.Listener<Q> releasing(ServerCall.Listener<Q> listener, Runnable release) {
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override

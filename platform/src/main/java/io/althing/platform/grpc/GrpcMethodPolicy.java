@@ -5,18 +5,20 @@ import io.althing.platform.permission.RouteAccess;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The exceptions that the interceptors of all gRPC services make for methods of a protocol. A
-/// method without an exception needs the role root, a member that has caught up, and a voting member.
+/// Tells the shared gRPC interceptors how to treat each method of a protocol. By default a method
+/// needs the role root, and is served only by a voting member that has caught up. A protocol
+/// overrides these defaults for individual methods.
 ///
-/// Methods are named as gRPC names them: `package.Service/Method`.
+/// Each `method` is a full gRPC name: `package.Service/Method`.
 public interface GrpcMethodPolicy {
-    /// Checks a password itself and needs the address of its client for that.
+    /// Returns whether the method is a login. A login checks a password itself, so it gets the
+    /// client's address, and its token is not checked.
     default boolean isLogin(String method) {
         return false;
     }
 
-    /// Who may call each method. A member does not start with a method that is missing here. A public
-    /// method may be called with an expired token, too.
+    /// Returns who may call each method. The member refuses to start if a method is missing from
+    /// this map. A public method may be called even with an expired token.
     default Map<String, RouteAccess> access() {
         return Map.of();
     }
@@ -25,57 +27,67 @@ public interface GrpcMethodPolicy {
         return access().getOrDefault(method, RouteAccess.ROOT);
     }
 
-    /// Reports an invalid token, or a missing login, within its stream instead of ending the call.
+    /// Returns whether the method reports an invalid token or a missing login inside its stream. If
+    /// so, the interceptors do not end the call for these errors.
     default boolean reportsTokenError(String method) {
         return false;
     }
 
-    /// Changes the cluster itself and is recorded in the audit log.
+    /// Returns whether the method needs the origin of a call (time, member and client address), for
+    /// example to record it in the audit log.
     default boolean isAudited(String method) {
         return false;
     }
 
-    /// Responds before the member has applied what was committed when it started.
+    /// Returns whether the method is served even before the member has applied everything that was
+    /// committed when it started.
     default boolean isAllowedBeforeCatchUp(String method) {
         return false;
     }
 
-    /// Makes no requests to state machine modules, which a new cluster refuses in its first seconds.
+    /// Returns whether the method is served in the first seconds of a new cluster. That is safe
+    /// only if it sends no requests to state machine modules, which the cluster still refuses then.
     default boolean isAllowedBeforeModules(String method) {
         return false;
     }
 
-    /// Responds on learners.
+    /// Returns whether a learner, which is a member without a vote, serves the method.
     default boolean isAllowedOnLearner(String method) {
         return false;
     }
 
-    /// Responds on learners if [#isLocalRead] holds for its request.
+    /// Returns whether a learner serves those requests of the method for which [#isLocalRead] is
+    /// true.
     default boolean mayReadLocally(String method) {
         return false;
     }
 
-    /// A read that needs no majority.
+    /// Returns whether a request is a read that a member can answer from its own state, without a
+    /// majority.
     default boolean isLocalRead(Object request) {
         return false;
     }
 
-    /// Only keeps a lease or a session alive: the user's other requests must not use up its rate.
+    /// Returns whether the method only renews or releases a lease or a session. Such calls have a
+    /// separate rate limit, so that the user's other requests cannot starve them.
     default boolean isRenewal(String method) {
         return false;
     }
 
-    /// Waits on purpose, and is never a slow request.
+    /// Returns whether the method waits on purpose. Its calls are never listed as slow requests.
     default boolean isBlocking(String method) {
         return false;
     }
 
-    /// The key that a request is about; null if it is about none.
+    /// Returns the key of a request, for the lists of hot keys and slow requests. Returns null if
+    /// the request has no key.
     default @Nullable RequestKey keyOf(Object request) {
         return null;
     }
 
-    /// @param key the key, or the first one of a range
-    /// @param isPrefix whether the request is about more keys than this
+    /// The key that a request accesses.
+    ///
+    /// @param key the key, or the first key of a range
+    /// @param isPrefix whether the request accesses more keys than this one
     record RequestKey(ByteString key, boolean isPrefix, boolean isWrite) {}
 }

@@ -8,39 +8,40 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/// A path of HTTP/1.1 that calls a gRPC method with messages in JSON.
+/// Maps an HTTP/1.1 path to a gRPC method, whose messages are then exchanged as JSON.
 ///
-/// @param path such as `/v3/kv/put`. Its first part belongs to such routes alone: no
-///     [io.althing.platform.endpoint.HttpRoute] may have it
-/// @param method takes and returns messages as their bytes
-/// @param request describes the message that the method takes
-/// @param response describes the message that it returns
-/// @param isStrict whether unknown fields, values of enums and query parameters are refused rather
-///     than ignored
+/// @param path a path such as `/v3/kv/put`. Its first segment is reserved for JSON routes: no
+///     [io.althing.platform.endpoint.HttpRoute] may begin with it
+/// @param method the gRPC method, with its messages as serialized bytes
+/// @param request the protobuf type of the request
+/// @param response the protobuf type of the response
+/// @param isStrict whether unknown fields, enum values and query parameters are refused rather than
+///     ignored
 public record JsonRoute(
         String path,
         MethodDescriptor<byte[], byte[]> method,
         Descriptor request,
         Descriptor response,
         boolean isStrict) {
-    /// Returns a strict route.
+    /// Creates a strict route, which refuses unknown fields.
     ///
-    /// @param service full name of the gRPC service, with its package
-    /// @param call name of the method in the service
+    /// @param service the full name of the gRPC service, with its package
+    /// @param call the name of the method in the service
     public static JsonRoute of(
             String path, String service, String call, MethodType type, Descriptor request, Descriptor response) {
         return new JsonRoute(
                 path, method(MethodDescriptor.generateFullMethodName(service, call), type), request, response, true);
     }
 
-    /// Returns this route for a protocol whose clients expect that unknown names are ignored.
+    /// Returns a copy of this route that ignores unknown fields and query parameters, for protocols
+    /// whose clients expect that.
     public JsonRoute lenient() {
         return new JsonRoute(path, method, request, response, false);
     }
 
-    /// Describes a method that takes and returns messages as their bytes.
+    /// Creates the descriptor of a gRPC method that exchanges its messages as serialized bytes.
     ///
-    /// @param name with the service, such as `etcdserverpb.KV/Range`
+    /// @param name the full name of the method, such as `etcdserverpb.KV/Range`
     public static MethodDescriptor<byte[], byte[]> method(String name, MethodType type) {
         return MethodDescriptor.<byte[], byte[]>newBuilder()
                 .setFullMethodName(name)

@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Checks once per election timeout whether this member has had no leader for three of them, and
-/// then notifies its listeners. A member that is cut off from the others receives nothing through
-/// the log, but clients may still reach it. Any thread.
+/// Notifies listeners when this member has had no leader for three election timeouts. Clients may
+/// still reach a member that is cut off from the others, but would wait there in vain for changes.
+/// The listeners end such calls. Thread-safe.
 public final class LeaderLossMonitor {
     private static final int MISSED_MAX = 3;
 
@@ -24,18 +24,20 @@ public final class LeaderLossMonitor {
     public static LeaderLossMonitor start(Member member, ScheduledExecutorService timers) {
         LeaderLossMonitor leaderLossMonitor = new LeaderLossMonitor(member);
         long periodMillis = member.status().electionTimeoutMillis();
-        // At a fixed rate, the checks that a pause has delayed would all run at once.
+        // Use a fixed delay: at a fixed rate, all checks that a pause has delayed would run at once.
         Background.scheduleWithFixedDelay(
                 timers, leaderLossMonitor::check, periodMillis, periodMillis, TimeUnit.MILLISECONDS);
         return leaderLossMonitor;
     }
 
-    /// Whether the leader has been missing for longer than an election takes.
+    /// Returns whether there has been no leader for three election timeouts, which is longer than a
+    /// normal election.
     boolean isLeaderLost() {
         return missed >= MISSED_MAX && member.status().leaderId() == 0;
     }
 
-    /// @param end runs on the timer thread, once per check while the leader is missing
+    /// Registers a listener. It runs on the timer thread, once per election timeout for as long as
+    /// the leader counts as lost.
     public void addListener(Runnable end) {
         listeners.add(end);
     }

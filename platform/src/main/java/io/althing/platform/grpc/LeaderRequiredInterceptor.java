@@ -8,9 +8,10 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
-/// Refuses calls with the metadata `hasleader: true`, and ends their open streams, once this member
-/// has known no leader for three election timeouts. An election takes less time, and calls wait for
-/// it. etcd's followers notice the loss later, with the same effect.
+/// Implements etcd's metadata `hasleader: true`, with which a client requires a leader. Once this
+/// member has had no leader for three election timeouts, it refuses such calls and ends their open
+/// streams. During a normal election, which is shorter, calls wait instead. In etcd they wait too,
+/// because its followers notice the loss later.
 public final class LeaderRequiredInterceptor implements ServerInterceptor {
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);

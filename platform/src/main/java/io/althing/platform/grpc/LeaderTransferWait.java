@@ -7,16 +7,17 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Waits until a certain member is the leader.
+/// Waits for the end of a leadership transfer, by polling until the target is the leader.
 public final class LeaderTransferWait {
     private static final long POLL_MILLIS = 5;
 
-    /// The timeout of other requests.
+    /// How long to wait. This is the same timeout as for other requests.
     private static final long TIMEOUT_NANOS = 7_000_000_000L;
 
     private LeaderTransferWait() {}
 
-    /// Continues once the target is the leader as far as this member knows, or ends the call.
+    /// Runs `next` once this member sees `target` as the leader. After 7 s, it fails the call
+    /// instead. Does not block.
     public static void await(
             Member member, ScheduledExecutorService timers, long target, StreamObserver<?> call, Runnable next) {
         await(member, timers, target, System.nanoTime() + TIMEOUT_NANOS, call, next);

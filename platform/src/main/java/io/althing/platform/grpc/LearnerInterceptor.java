@@ -9,8 +9,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
-/// Refuses calls on a learner, except those that need no majority: its status, serializable reads,
-/// snapshots. Clients then try another member.
+/// Refuses most calls while this member is a learner (a member without a vote), so that clients try
+/// another member. The [GrpcMethodPolicy] allows those that need no majority, such as status,
+/// serializable reads and snapshots.
 public final class LearnerInterceptor implements ServerInterceptor {
     private final GrpcMethodPolicy policy;
     private final Member member;

@@ -8,19 +8,20 @@ import io.althing.store.auth.User;
 import io.althing.store.command.Command;
 import io.althing.store.data.Limit;
 
-/// Rules for the leases of all protocols: their TTL and their number.
+/// Enforces the limits on the TTL and the number of leases, for all protocols.
 public final class LeaseRules {
     @Limit(of = "time to live of a lease", unit = Limit.Unit.SECONDS)
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
-    /// All members keep all leases in memory, and the leader their timers: a third of the heap.
-    /// Checked here and not when the log is applied, because the heaps of members may differ.
+    /// The maximum number of leases: as many as fit into a third of the heap, at 512 bytes each.
+    /// Every member keeps all leases in memory. The limit is checked before a request is proposed
+    /// and not at apply, because members may have different heaps.
     private static final long LEASES_MAX = Runtime.getRuntime().maxMemory() / 3 / 512;
 
     private LeaseRules() {}
 
-    /// Returns the command that grants a lease. It lasts at least 1.5 election timeouts, or every
-    /// change of leader would end it.
+    /// Returns the command that grants a lease. The TTL is raised to at least 1.5 election
+    /// timeouts; otherwise every change of leader would expire the lease.
     ///
     /// @throws RequestException if the TTL is too long or there are too many leases
     public static Command.GrantLease grant(Member member, Caller caller, long id, long ttlSeconds) {
@@ -34,8 +35,9 @@ public final class LeaseRules {
         return Command.GrantLease.ofSeconds(id, Math.max(ttlSeconds, ttlSecondsMin));
     }
 
-    /// Whether this member accepts no more leases of a caller. The last eighth is kept for users who own
-    /// few, so that one user cannot keep all others from opening sessions.
+    /// Returns whether this member refuses further leases for a caller. When 7/8 of the capacity is
+    /// in use, only users who own at most 1/32 of the capacity get more. So one user cannot keep
+    /// all others from opening sessions.
     public static boolean isFull(Member member, Caller caller) {
         String user = caller.user();
         return isFull(member)
@@ -44,7 +46,7 @@ public final class LeaseRules {
                         && member.store().account(User.account(user)).leases > LEASES_MAX / 32);
     }
 
-    /// Whether this member accepts no more leases.
+    /// Returns whether this member refuses further leases for all callers.
     public static boolean isFull(Member member) {
         return member.store().leaseCount() >= LEASES_MAX;
     }

@@ -13,25 +13,28 @@ import io.althing.store.command.ModuleResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Sends requests to state machine modules.
+/// Proposes commands to state machine modules, and turns their outcomes into futures. Features
+/// normally use `StateAccess`, which is built on this class.
 public final class ModuleRequests {
     private ModuleRequests() {}
 
-    /// Returns the result of a request. It fails with a [RequestException].
+    /// Proposes a command, and converts the module's response. The future fails with a
+    /// [RequestException].
     ///
-    /// @param result makes it from the module's response, or throws a [RequestException]; see
-    ///     [#unexpected] for responses that are not the module's own
+    /// @param result converts the response, or throws a [RequestException]. For a response that it
+    ///     does not know, it should throw [#unexpected]
     public static <T> CompletableFuture<T> send(Member member, Command command, Function<ModuleResponse, T> result) {
         return sendForResult(member, command, applied -> result.apply(applied.response()));
     }
 
-    /// Returns the response of a state machine. It fails with a [RequestException], also for a
-    /// [Refusal].
+    /// Proposes a command, and returns the module's response. The future fails with a
+    /// [RequestException], also if the response is a [Refusal].
     public static CompletableFuture<ModuleResponse> send(Member member, Command command) {
         return send(member, command, ModuleRequests::accepted);
     }
 
-    /// Like [#send], for a result that also needs the revision after the request.
+    /// Works like [#send], but passes `result` the revision after the command as well as the
+    /// response.
     public static <T> CompletableFuture<T> sendForResult(
             Member member, Command command, Function<CommandResult.ModuleResult, T> result) {
         var future = new CompletableFuture<T>();
@@ -39,16 +42,17 @@ public final class ModuleRequests {
             try {
                 future.complete(result.apply(resultOf(outcome)));
             } catch (RuntimeException e) {
-                // This is the thread that applies the log, where an exception would stop the member.
+                // Never let an exception escape: on this thread, which applies the log, it would stop the member.
                 future.completeExceptionally(RequestErrors.of(e));
             }
         });
         return future;
     }
 
-    /// Returns a response, such as one from the result of a batch.
+    /// Returns `response` if it reports success. Use this for responses that were not checked yet,
+    /// such as those inside the result of a batch.
     ///
-    /// @throws RequestException if it is a [Refusal], or a rejection by the store
+    /// @throws RequestException if the response is a [Refusal], or a rejection by the store
     public static ModuleResponse accepted(ModuleResponse response) {
         return switch (response) {
             case Refusal refusal -> throw RequestErrors.of(refusal);
@@ -68,7 +72,8 @@ public final class ModuleRequests {
         };
     }
 
-    /// The error for a response of the store itself, such as for a module that a member lacks.
+    /// Returns the error for a response that came from the store rather than from the module, for
+    /// example because a member lacks the module.
     public static RequestException unexpected(ModuleResponse response) {
         String text = response instanceof ModuleRejection(var reason) ? reason : response.toString();
         return new RequestException(ErrorKind.FAILED_PRECONDITION, text);

@@ -2,7 +2,7 @@ package io.althing.platform.grpc;
 
 import io.althing.store.data.Limit;
 
-/// The number of items on a page of a list in the native API.
+/// The default and the maximum page size of lists in the native API.
 public final class PageLimit {
     public static final int DEFAULT = 100;
 
@@ -11,7 +11,9 @@ public final class PageLimit {
 
     private PageLimit() {}
 
-    /// @param requested the field `limit` of a request; 0 or less for the default
+    /// Returns the page size to use for a request, at most [#MAX].
+    ///
+    /// @param requested the request's field `limit`; 0 or less for [#DEFAULT]
     public static int of(int requested) {
         return requested <= 0 ? DEFAULT : Math.min(requested, MAX);
     }

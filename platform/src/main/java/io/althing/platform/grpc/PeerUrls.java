@@ -6,14 +6,15 @@ import io.althing.platform.error.RequestException;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Checks the URLs where other members reach a member.
+/// Validates peer URLs, at which the members reach each other.
 public final class PeerUrls {
     private static final Pattern HOST_AND_PORT = Pattern.compile("https?://[^/?#@]+:\\d+|unixs?://.+");
 
     private PeerUrls() {}
 
-    /// @return the URLs in order
-    /// @throws RequestException if there is none, or an invalid one
+    /// Validates the URLs, and returns them sorted.
+    ///
+    /// @throws RequestException if the list is empty, or a URL is invalid
     public static List<String> validated(List<String> given) {
         for (String url : given) {
             if (!HOST_AND_PORT.matcher(url).matches() || !isAddress(url)) {

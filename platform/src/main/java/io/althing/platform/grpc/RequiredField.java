@@ -2,15 +2,17 @@ package io.althing.platform.grpc;
 
 import io.althing.platform.error.ErrorKind;
 import io.althing.platform.error.RequestException;
-/// Refuses a request without a field whose zero value would be a choice with consequences, such as
-/// a rollback. Declare such a field as `optional`, unless it is a message: only then can the server
-/// tell that it is missing.
+/// Refuses a request that lacks a required field. Use it where protobuf's default value would
+/// silently mean a consequential choice, such as `false` for a rollback. Declare such a field as
+/// `optional`, unless it is a message, so that the server can tell that it is missing.
 
 public final class RequiredField {
     private RequiredField() {}
 
-    /// @param name as in the .proto file
-    /// @param values continues the sentence "set it to"
+    /// Throws unless the field is set.
+    ///
+    /// @param name the field's name in the .proto file
+    /// @param values the possible values, worded to complete the message "set it to ..."
     /// @throws RequestException with `INVALID_ARGUMENT` if the field is not set
     public static void check(boolean isSet, String name, String values) {
         if (!isSet) {

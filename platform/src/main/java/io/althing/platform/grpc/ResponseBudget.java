@@ -9,13 +9,13 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Limits the memory of this member's responses, from before they are read until they are sent: a
-/// client may receive slowly, and the whole message is in memory until then.
+/// Limits the total memory of this member's responses. A response counts from before its data is
+/// read until it has been sent, which a slow client can delay. Thread-safe.
 ///
-/// A part is reserved for small responses, so that a few clients with large or slow ones block
-/// neither the others nor streams.
+/// A quarter of the budget is reserved for small responses, so that a few clients with large
+/// responses cannot block other clients and streams.
 public final class ResponseBudget {
-    /// A response up to this part of the whole is small.
+    /// A response counts as small if it takes at most 1/32 of the budget.
     private static final int SMALL_PART = 32;
 
     private static final int FOR_SMALL_ONES_PART = 4;
@@ -25,25 +25,25 @@ public final class ResponseBudget {
     private final long answerBytesMax;
     private final NodeMetrics nodeMetrics;
 
-    /// @param bytesMax most bytes of all responses in flight
-    /// @param answerBytesMax most bytes of one response
+    /// @param bytesMax the maximum total size of all responses in flight
+    /// @param answerBytesMax the maximum size of one response
     public ResponseBudget(long bytesMax, long answerBytesMax, NodeMetrics nodeMetrics) {
         this.bytesMax = bytesMax;
         this.largeBytesMax = bytesMax - bytesMax / FOR_SMALL_ONES_PART;
-        // Larger responses never fit: a client must not try again.
+        // A larger response could never fit, so report it as too large rather than as a reason to retry.
         this.answerBytesMax = Math.min(answerBytesMax, largeBytesMax);
         this.nodeMetrics = nodeMetrics;
         nodeMetrics.budget("answers", nodeMetrics.answerBytes::get, bytesMax);
     }
 
-    /// Returns the reservation of a response. Close it once the response is sent, or its client has
-    /// disconnected.
+    /// Opens an empty reservation for one response. Close it once the response is sent, or its
+    /// client has disconnected.
     public Reservation open() {
         return new Reservation();
     }
 
-    /// Returns a reservation that is closed at the end of this call. To be called within the
-    /// handler.
+    /// Opens a reservation that closes itself when the gRPC call ends. Call this before the handler
+    /// returns. It replaces the call's handlers for cancel and close.
     public Reservation open(StreamObserver<?> call) {
         Reservation reservation = new Reservation();
         ServerCallStreamObserver<?> served = (ServerCallStreamObserver<?>) call;
@@ -52,7 +52,7 @@ public final class ResponseBudget {
         return reservation;
     }
 
-    /// Returns the error for the client.
+    /// Converts a refused reservation into the error for the client.
     public static RequestException error(MemoryBudget.Refused refusal) {
         return RequestErrors.of(refusal.failure());
     }
@@ -77,7 +77,7 @@ public final class ResponseBudget {
         return new MemoryBudget.Refused(why);
     }
 
-    /// The memory of one response. Any thread.
+    /// The memory that is reserved for one response. Thread-safe.
     public final class Reservation implements MemoryBudget, AutoCloseable {
         private static final long CLOSED = -1;
 
@@ -103,12 +103,14 @@ public final class ResponseBudget {
             hold(bytes);
         }
 
-        /// Whether so many bytes could be reserved now. Reserves nothing, and counts no refusal.
+        /// Returns whether this many bytes could be reserved now. It reserves nothing, and does not
+        /// count a refusal in the metrics.
         public boolean fits(long bytes) {
             return bytes <= answerBytesMax && nodeMetrics.answerBytes.get() + bytes <= largeBytesMax;
         }
 
-        /// Sets the reserved bytes to the actual size. This cannot be refused.
+        /// Sets the reservation to the response's actual size. This always succeeds, even if it
+        /// exceeds the budget.
         public void resize(long bytes) {
             long before = held.get();
             if (before != CLOSED && bytes != before) {
@@ -117,7 +119,8 @@ public final class ResponseBudget {
             }
         }
 
-        /// Adds to the reservation, which may have been closed meanwhile.
+        /// Records bytes that were taken from the budget. If the reservation was closed in the
+        /// meantime, returns them to the budget.
         private void hold(long bytes) {
             if (held.getAndUpdate(now -> now == CLOSED ? CLOSED : now + bytes) == CLOSED) {
                 nodeMetrics.answerBytes.addAndGet(-bytes);

@@ -15,18 +15,20 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Ends unary calls.
+/// Helpers that complete a unary gRPC call with a response or with the right error.
 public final class UnaryResponses {
     private UnaryResponses() {}
 
-    /// Responds with what `answer` makes of a result of this type, or with the error of the result.
+    /// Returns a callback for a write that completes the call. On success it converts the result,
+    /// which must have the given type, with `answer`. Otherwise it fails the call.
     public static <R extends CommandResult, A> Consumer<Outcome<CommandResult>> respondWith(
             StreamObserver<A> call, Class<R> type, Function<R, A> answer) {
         return onSuccess(
                 call, commandResult -> checked(call, () -> complete(call, answer.apply(type.cast(commandResult)))));
     }
 
-    /// Continues with a result, or ends the call with the error of the result.
+    /// Returns a callback for a write that passes a successful result to `next`, and otherwise
+    /// fails the call.
     public static Consumer<Outcome<CommandResult>> onSuccess(StreamObserver<?> call, Consumer<CommandResult> next) {
         return outcome -> {
             switch (outcome) {
@@ -38,12 +40,14 @@ public final class UnaryResponses {
         };
     }
 
-    /// Responds with what `answer` makes of the state once everything committed before is applied.
+    /// Waits until this member has applied everything that was committed before, and then responds
+    /// with `answer` applied to the store. This is a linearizable read.
     public static <A> void respondLinearizable(Member member, StreamObserver<A> call, Function<StoreView, A> answer) {
         whenLinearizable(member, call, store -> complete(call, answer.apply(store)));
     }
 
-    /// Continues once everything committed before is applied.
+    /// Calls `next` once this member has applied everything that was committed before. If the
+    /// cluster is unavailable, fails the call instead.
     public static void whenLinearizable(Member member, StreamObserver<?> call, Consumer<StoreView> next) {
         member.awaitLinearizable(outcome -> {
             switch (outcome) {
@@ -59,7 +63,8 @@ public final class UnaryResponses {
         call.onCompleted();
     }
 
-    /// Runs a request; a refusal or a [RequestException] ends the call.
+    /// Runs `request`. If it throws a [RefusalException] or a [RequestException], fails the call
+    /// with that error.
     public static void checked(StreamObserver<?> call, Runnable request) {
         try {
             request.run();
@@ -71,7 +76,7 @@ public final class UnaryResponses {
         }
     }
 
-    /// Responds with the result of a request, or with its error.
+    /// Starts an asynchronous request, and completes the call with its result or its error.
     public static <T> void respond(StreamObserver<T> call, Supplier<CompletableFuture<T>> request) {
         CompletableFuture<T> result;
         try {

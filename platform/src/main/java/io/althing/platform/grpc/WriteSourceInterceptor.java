@@ -10,15 +10,15 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.inprocess.InProcessSocketAddress;
 
-/// Assigns the writes of a call's handler to the call's connection: see [WriteSource].
+/// Tags the writes that a call's handler proposes with the call's connection; see [WriteSource].
 public final class WriteSourceInterceptor implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        // All calls of a connection have the same object.
+        // All calls of a connection share this object, so it identifies the connection.
         Attributes connection = call.getAttributes();
         if (connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress) {
-            // The gateway has one connection for all of its clients.
+            // The gateway has one connection for all of its clients, so that connection identifies none of them.
             return next.startCall(call, headers);
         }
         return new ForwardingServerCallListener.SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {

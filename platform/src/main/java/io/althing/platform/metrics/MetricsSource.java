@@ -1,9 +1,9 @@
 package io.althing.platform.metrics;
 
-/// Writes its metrics to the page `/metrics`.
+/// A component that contributes metrics to the page `/metrics`.
 @FunctionalInterface
 public interface MetricsSource {
-    /// Begins each metric family once and writes all of its samples. Any thread, and several at the
-    /// same time; does not block.
+    /// Writes the current metrics. Begin each metric family only once, and write all of its samples
+    /// together. Several threads may call this method at the same time, and it must not block.
     void writeMetrics(PrometheusText out);
 }

@@ -3,11 +3,12 @@ package io.althing.platform.metrics;
 import io.althing.node.metrics.Histogram;
 import java.util.Arrays;
 
-/// A page in the text format of Prometheus, version 0.0.4. [#gauge], [#counter] and [#histogram]
-/// begin a metric family; the samples of that family follow. For one thread.
+/// Builds a page in the text format of Prometheus, version 0.0.4. Call [#gauge], [#counter] or
+/// [#histogram] to begin a metric family, and then `sample` for each of its values. Not
+/// thread-safe.
 ///
-/// Names begin with `althing_`, followed by the name of the protocol for metrics of its own. Units
-/// are seconds and bytes.
+/// Begin the name of a metric with `althing_`, followed by the protocol's name if the metric
+/// belongs to one protocol. Use seconds and bytes as units.
 public final class PrometheusText {
     private final StringBuilder out = new StringBuilder(16 << 10);
     private String family = "";
@@ -24,7 +25,7 @@ public final class PrometheusText {
         return begin(name, help, "histogram");
     }
 
-    /// Its samples have the label `quantile`, and [#totals] ends it.
+    /// Begins a summary. Write its samples with the label `quantile`, and end it with [#totals].
     public PrometheusText summary(String name, String help) {
         return begin(name, help, "summary");
     }
@@ -40,9 +41,9 @@ public final class PrometheusText {
         return this;
     }
 
-    /// Writes one value of the family that was begun last.
+    /// Writes one value of the current metric family.
     ///
-    /// @param labels names and values in turn
+    /// @param labels alternating names and values of the labels
     public PrometheusText sample(double value, String... labels) {
         return line("", value, labels);
     }
@@ -52,9 +53,9 @@ public final class PrometheusText {
         return sample((double) value, labels);
     }
 
-    /// Writes one histogram of the family that was begun last.
+    /// Writes one histogram of the current metric family.
     ///
-    /// @param labels names and values in turn
+    /// @param labels alternating names and values of the labels
     public PrometheusText sample(Histogram histogram, String... labels) {
         Histogram.Values values = histogram.values();
         String[] more = Arrays.copyOf(labels, labels.length + 2);
@@ -80,7 +81,7 @@ public final class PrometheusText {
         return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
-    /// Whole numbers have no fraction.
+    /// Formats a number. Whole numbers are written without a decimal point.
     private static String number(double value) {
         if (Double.isInfinite(value)) {
             return value > 0 ? "+Inf" : "-Inf";

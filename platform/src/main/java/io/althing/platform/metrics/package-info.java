@@ -1,4 +1,5 @@
-/// Metrics in the format of Prometheus, and the interface of everything that has some.
+/// Writes metrics in the text format of Prometheus. Components with metrics implement
+/// `MetricsSource`.
 @NullMarked
 package io.althing.platform.metrics;
 

@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// althing.v1.Activity: slow requests, hot keys, the use by user, and what the features report of their clients.
+/// Implements `althing.v1.Activity`, which reports slow requests, hot keys, each user's usage, and
+/// what the features know about their clients.
 final class ActivityService extends ActivityGrpc.ActivityImplBase {
     private final Member member;
     private final SlowRequests slow;
@@ -110,8 +111,8 @@ final class ActivityService extends ActivityGrpc.ActivityImplBase {
         return message.build();
     }
 
-    /// Returns the slowest of the batches that were processed during the request: a write was in
-    /// one of them.
+    /// Returns the slowest batch of writes that was processed during the request, or null if there
+    /// was none. The exact batch of a request is not known, so this is an estimate.
     private static @Nullable Timestamps slowestWithin(SlowRequests.Entry entry, List<Timestamps> batches) {
         Timestamps slowest = null;
         for (Timestamps batch : batches) {

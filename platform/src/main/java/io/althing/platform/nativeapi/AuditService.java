@@ -26,7 +26,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
-/// althing.v1.Audit: reads the audit log. The log is small, so that a request may scan all of it.
+/// Implements `althing.v1.Audit`, which reads the audit log. The log is small, so a request may
+/// scan all of it.
 final class AuditService extends AuditGrpc.AuditImplBase {
     private final Member member;
     private final Executor backgroundExecutor;
@@ -65,7 +66,8 @@ final class AuditService extends AuditGrpc.AuditImplBase {
         });
     }
 
-    /// The whole log has a few megabytes at most, so that it is sent without flow control.
+    /// Streams the matching records. There is no flow control, because the whole log has a few
+    /// megabytes at most.
     @Override
     public void export(ExportAuditRequest request, StreamObserver<AuditRecord> call) {
         ServerCallStreamObserver<AuditRecord> out = (ServerCallStreamObserver<AuditRecord>) call;

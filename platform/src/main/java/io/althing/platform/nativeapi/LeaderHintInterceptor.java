@@ -11,10 +11,12 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the client URLs of the leader to responses of other members. Any member serves all
-/// requests, but the leader is faster: it forwards nothing, and is the first to know that an entry
-/// is committed. Handing over a lock consists mostly of these two delays. A request that only the leader
-/// serves is refused with it.
+/// Adds the leader's client URLs to the trailers of a follower's responses, so that clients can
+/// switch to the leader. The leader is faster, because it forwards nothing and is the first to
+/// learn of a commit. These two delays make up most of the time to hand over a lock.
+///
+/// The hint is also added to `FAILED_PRECONDITION`, with which a follower refuses a request that
+/// only the leader serves.
 final class LeaderHintInterceptor implements ServerInterceptor {
     static final Metadata.Key<String> LEADER = Metadata.Key.of("althing-leader", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -42,7 +44,8 @@ final class LeaderHintInterceptor implements ServerInterceptor {
                 headers);
     }
 
-    /// Returns null if this member is the leader, or if the URLs are unknown.
+    /// Returns the leader's client URLs, separated by commas. Returns null if this member is the
+    /// leader, or if the URLs are unknown.
     private @Nullable String leaderUrls() {
         MemberStatus status = member.status();
         if (status.leaderId() == status.memberId()) {

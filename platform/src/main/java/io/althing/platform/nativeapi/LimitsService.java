@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// althing.v1.Limits: the limits of users and roles.
+/// Implements `althing.v1.Limits`, which sets and lists the limits of users and roles.
 final class LimitsService extends LimitsGrpc.LimitsImplBase {
     private static final long UNLIMITED = -1;
 

@@ -25,7 +25,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 
-/// althing.v1.Members: changes of members that etcd's Cluster service lacks.
+/// Implements `althing.v1.Members`, the operations on members that etcd's Cluster service lacks.
 final class MembersService extends MembersGrpc.MembersImplBase {
     private static final MemberView UNKNOWN_MEMBER = new MemberView(0, "", List.of(), List.of(), false);
 
@@ -54,7 +54,8 @@ final class MembersService extends MembersGrpc.MembersImplBase {
         });
     }
 
-    /// The request goes through the log, so that it reaches the leader from any member.
+    /// Transfers leadership. The request goes through the log, so that it reaches the leader from
+    /// any member.
     @Override
     public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> call) {
         Caller caller = AuthenticationInterceptor.currentCaller();
@@ -87,14 +88,15 @@ final class MembersService extends MembersGrpc.MembersImplBase {
                 UnaryResponses.onSuccess(call, _ -> UnaryResponses.complete(call, response)));
     }
 
-    /// Finds a member by id, or by name if no other member has the same.
+    /// Finds a member by its hexadecimal id or its name. Returns [#UNKNOWN_MEMBER] unless exactly
+    /// one member matches.
     private MemberView find(String idOrName) {
         List<MemberView> named = member.members().stream()
                 .filter(each -> Long.toHexString(each.id()).equals(idOrName)
                         || !idOrName.isEmpty() && each.name().equals(idOrName))
                 .toList();
         if (named.size() != 1) {
-            // The log refuses this member, after it has checked the caller's permission.
+            // Do not fail here. The change is refused later, after the caller's permission has been checked.
             return UNKNOWN_MEMBER;
         }
         return named.getFirst();

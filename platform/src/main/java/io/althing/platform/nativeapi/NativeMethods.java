@@ -27,7 +27,10 @@ final class NativeMethods implements GrpcMethodPolicy {
     private final SortedMap<String, Descriptors.MethodDescriptor> byPath = new TreeMap<>();
     private final Map<String, JsonRoute> routes = new TreeMap<>();
 
-    /// @throws IllegalArgumentException if a method declares no permission, or two have the same path
+    /// Reads the policies and routes of all methods of the services.
+    ///
+    /// @throws IllegalArgumentException if a method declares no permission, or two methods have the
+    ///     same path
     NativeMethods(List<ServerServiceDefinition> services) {
         services.forEach(service -> service.getServiceDescriptor().getMethods().forEach(this::add));
     }
@@ -75,7 +78,9 @@ final class NativeMethods implements GrpcMethodPolicy {
         return name.replaceAll("(?<=.)(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
     }
 
-    /// @param method as gRPC names it: `package.Service/Method`
+    /// Returns the policy that a method declares.
+    ///
+    /// @param method the full gRPC name: `package.Service/Method`
     MethodPolicy policy(String method) {
         return Objects.requireNonNull(policies.get(method), method);
     }

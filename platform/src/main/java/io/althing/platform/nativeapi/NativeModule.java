@@ -12,7 +12,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The native API. Its settings are those of all features.
+/// The built-in protocol module of the native API. It starts all features, and its settings are the
+/// settings of all features together.
 public final class NativeModule implements ProtocolModule {
     @Override
     public String name() {

@@ -31,7 +31,10 @@ final class NativeProtocol implements Protocol, ActivitySource {
     private final List<ServerServiceDefinition> definitions;
     private final NativeMethods methods;
 
-    /// @throws IllegalArgumentException if a service of a feature cannot be served
+    /// Combines the services of the features with those of the cluster itself.
+    ///
+    /// @throws IllegalArgumentException if a feature's service cannot be served, for example
+    ///     because a method declares no permission
     NativeProtocol(ProtocolContext context, List<RunningFeature> features) {
         this.context = context;
         this.features = features;
@@ -59,7 +62,7 @@ final class NativeProtocol implements Protocol, ActivitySource {
         return activity.json();
     }
 
-    /// The responses of all services but that for members name the leader.
+    /// Returns all native services. All except `Members` add the leader's URLs to their responses.
     @Override
     public List<ServerServiceDefinition> services() {
         var leaderHint = new LeaderHintInterceptor(context.member());

@@ -35,9 +35,9 @@ final class OpenApiDocument {
 
     private OpenApiDocument() {}
 
-    /// Returns the document in JSON.
+    /// Builds the OpenAPI document as JSON.
     ///
-    /// @param methods by the paths of their JSON routes
+    /// @param methods the gRPC methods, by the paths of their JSON routes
     static String of(SortedMap<String, MethodDescriptor> methods) {
         return new Gson().toJson(new OpenApiDocument().document(methods));
     }
@@ -120,7 +120,7 @@ final class OpenApiDocument {
             return object("description", "The JSON form of " + name + ".");
         }
         if (!schemas.containsKey(name)) {
-            // Before its fields, which can refer to the message itself.
+            // Register the schema before its fields are described, because a field can refer to the message itself.
             Map<String, Object> properties = object();
             schemas.put(name, described(objectSchema(properties), comments.of(message)));
             message.getFields().forEach(field -> properties.put(field.getName(), schema(field)));
@@ -171,7 +171,7 @@ final class OpenApiDocument {
         if (description.isEmpty()) {
             return schema;
         }
-        // OpenAPI 3.0 ignores what is beside a reference.
+        // OpenAPI 3.0 ignores the siblings of $ref, so wrap the reference in allOf.
         Map<String, Object> result = schema.containsKey("$ref") ? object("allOf", List.of(schema)) : schema;
         result.put("description", description);
         return result;
@@ -193,7 +193,7 @@ final class OpenApiDocument {
         return Stream.of(texts).filter(text -> !text.isEmpty()).collect(Collectors.joining("\n\n"));
     }
 
-    /// @param members names and values in turns
+    /// Creates a JSON object from alternating names and values.
     private static Map<String, Object> object(Object... members) {
         Map<String, Object> object = new LinkedHashMap<>();
         for (int i = 0; i < members.length; i += 2) {

@@ -18,11 +18,11 @@ final class OpenApiPage {
     private final SortedMap<String, MethodDescriptor> methods;
     private final Executor executor;
 
-    /// Made at the first request, and shared by all responses.
+    /// The document, which is built at the first request and shared by all responses.
     @GuardedBy("this")
     private @Nullable CompletableFuture<byte[]> document;
 
-    /// @param methods by the paths of their JSON routes
+    /// @param methods the gRPC methods, by the paths of their JSON routes
     OpenApiPage(SortedMap<String, MethodDescriptor> methods, Executor executor) {
         this.methods = methods;
         this.executor = executor;

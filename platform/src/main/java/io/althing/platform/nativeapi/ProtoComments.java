@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The `//` comments above the declarations in `.proto` files. Generated descriptors have no comments,
-/// so these are read from the files themselves, where a jar has them under the names of their imports.
+/// Extracts the `//` comments above the declarations in `.proto` files. Generated descriptors have
+/// no comments, so this class reads the source files. It finds each file on the class path under
+/// its import name, such as `althing/v1/keys.proto`.
 final class ProtoComments {
-    /// A comment on a line of its own, an empty line, text to skip, the end of a statement, or code.
+    /// Matches one token of a `.proto` file: a comment on a line of its own, an empty line, text to
+    /// skip, the end of a statement, or code.
     private static final Pattern TOKEN = Pattern.compile(
             "^[ \\t]*// ?(?<comment>.*)\\R?|(?<gap>^[ \\t]*\\R)|//.*|/\\*(?s:.*?)\\*/|\"(?:[^\"\\\\]|\\\\.)*+\""
                     + "|(?<end>[{};])|(?<code>\\w+|(?s:.))",
@@ -26,7 +28,8 @@ final class ProtoComments {
 
     private final Map<String, Map<String, String>> byFile = new HashMap<>();
 
-    /// Returns the comment of a declaration, or for a file the one above `syntax`; empty if it has none.
+    /// Returns the comment of a declaration, or an empty string if it has none. For a whole file,
+    /// this is the comment above `syntax`.
     String of(GenericDescriptor declaration) {
         FileDescriptor file = declaration.getFile();
         String name = declaration instanceof FileDescriptor
@@ -44,7 +47,7 @@ final class ProtoComments {
         }
     }
 
-    /// Returns the comments by the full names of their declarations.
+    /// Parses a `.proto` file, and returns its comments by the full names of their declarations.
     static Map<String, String> parse(String protoPackage, String source) {
         Map<String, String> comments = new HashMap<>();
         var scopes = new ArrayDeque<String>();

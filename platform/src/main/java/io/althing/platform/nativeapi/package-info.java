@@ -1,5 +1,6 @@
-/// The native API: it starts all features, serves their services, and adds those of the cluster
-/// itself, which are members, activity and the audit log.
+/// Althing's own gRPC and JSON API, as a built-in protocol. It starts all features and serves their
+/// services. It adds the services that belong to no feature: members, activity, limits, search and
+/// the audit log.
 @NullMarked
 package io.althing.platform.nativeapi;
 

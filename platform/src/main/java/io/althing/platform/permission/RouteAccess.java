@@ -6,21 +6,25 @@ import io.althing.store.command.Authorizer;
 import io.althing.store.command.CommandResult.Failure;
 import org.jspecify.annotations.Nullable;
 
-/// Who may send a request while authentication is on. Each route of each protocol declares it, and a
-/// request of another caller is refused before its handler runs. The handler or the state machine checks
-/// the permissions for single names, because only it knows which names a request concerns.
+/// The access level that a request needs while authentication is on. Every route of every protocol
+/// declares one, and other callers are refused before the handler runs.
+///
+/// This is only the first check. The handler or the state machine checks the permissions for
+/// individual keys, because only it knows which keys a request concerns.
 public enum RouteAccess {
-    /// Any client. The request changes nothing, and its response names nothing that belongs to a user.
+    /// Any client may send the request. It must change nothing, and its response must contain no
+    /// users' data.
     PUBLIC,
-    /// Any client, for reads of protocols whose clients expect an empty result instead of an error. The
-    /// response leaves out what the caller may not read.
+    /// Any client may send the request, but the response leaves out what the caller may not read.
+    /// This is for reads in protocols whose clients expect an empty result instead of an error.
     FILTERED,
-    /// An existing user, which can be that for the anonymous clients of the protocol.
+    /// The caller must be an existing user. That can be the user `anonymous@PROTOCOL`, which stands
+    /// for clients without a login.
     USER,
-    /// A user with the role root.
+    /// The caller must have the role root.
     ROOT;
 
-    /// Returns why a caller is refused; null if it is not.
+    /// Returns the reason for refusing a caller, or null if the caller has this access level.
     public @Nullable Failure check(AuthState auth, Caller caller) {
         return switch (this) {
             case PUBLIC, FILTERED -> null;

@@ -1,4 +1,4 @@
-/// Who may send which request, as each protocol declares it.
+/// The access levels with which each protocol declares who may send each kind of request.
 @NullMarked
 package io.althing.platform.permission;
 

@@ -1,6 +1,7 @@
 package io.althing.platform.program;
 
-/// A client's program is not valid, or needs too much. The message is a sentence for that client.
+/// Thrown if a program from a client, such as a regular expression, is invalid or exceeds a limit.
+/// The message is sent to that client.
 public final class ProgramException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

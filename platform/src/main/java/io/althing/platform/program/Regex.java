@@ -10,19 +10,23 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-/// A regular expression from a client, in the [syntax of RE2](https://github.com/google/re2/wiki/Syntax), as in Go. A
-/// search takes time in proportion to the text. There are no back-references and no look-arounds. Immutable.
+/// A regular expression from an untrusted client, in the [syntax of
+/// RE2](https://github.com/google/re2/wiki/Syntax), as in Go. The time of a search is linear in the
+/// length of the text, and is charged to a [Steps] budget. Back-references and look-arounds are not
+/// supported. Immutable.
 public final class Regex {
     @Limit(of = "size of a regular expression, with its repetitions written out", unit = Limit.Unit.CHARACTERS)
     private static final int SIZE_MAX = 3_000;
 
-    /// A class such as `\pL` has hundreds of ranges.
+    /// The size that a Unicode class such as `\pL` counts as, because it has hundreds of ranges.
     private static final int UNICODE_CLASS_SIZE = 100;
 
-    /// So high that a request compiles for some milliseconds at most, which an event loop can afford.
+    /// The steps charged for compiling each character. The price is high enough that one request
+    /// compiles for a few milliseconds at most, which an event loop can afford.
     private static final int COMPILE_STEPS = 1_000;
 
-    /// RE2/J 1.8 never ends to look for the other cases of U+1C80 to U+1C88. This finds each way to name them.
+    /// Matches every way in which an expression can name U+1C80 to U+1C88. RE2/J 1.8 loops for ever
+    /// when it case-folds these characters.
     private static final Pattern WITHOUT_CASES =
             Pattern.compile("[\\x{1c80}-\\x{1c88}]|\\\\x\\{|[^\\x{1c80}-\\x{10ffff}]-\\\\?[\\x{1c80}-\\x{10ffff}]");
 
@@ -37,7 +41,9 @@ public final class Regex {
         this.pattern = pattern;
     }
 
-    /// @throws ProgramException if it is not valid or too large
+    /// Compiles an expression, and charges the work to `steps`.
+    ///
+    /// @throws ProgramException if the expression is invalid or too large, or the steps are used up
     public static Regex compile(String text, Steps steps) {
         long size = text.length() > SIZE_MAX ? text.length() : sizeOf(text);
         if (size > SIZE_MAX) {
@@ -57,8 +63,8 @@ public final class Regex {
         }
     }
 
-    /// Returns at least the size of an expression with its counted repetitions written out. RE2/J has no limit for
-    /// nested ones.
+    /// Returns an upper bound for the size of an expression with counted repetitions such as
+    /// `{100}` expanded. RE2/J itself does not limit nested repetitions.
     private static long sizeOf(String text) {
         var outer = new ArrayDeque<Long>();
         long size = 0;
@@ -70,7 +76,8 @@ public final class Regex {
                 outer.push(size);
                 size = 0;
             } else if (next == ')' && !outer.isEmpty()) {
-                // A group of flags is no operand: a repetition after it applies to what comes before it.
+                // A group of flags such as (?i) is not an operand: a repetition after it applies to the operand
+                // before it.
                 boolean isFlags = text.substring(text.lastIndexOf('(', i), i).matches("\\(\\?[-imsU]*");
                 last = size + 1 + (isFlags ? outer.peek() : 0);
                 size += outer.pop() + 1;
@@ -84,7 +91,7 @@ public final class Regex {
                 int end = endOfOperand(text, i);
                 String operand = text.substring(i, end);
                 size += 1L + UNICODE_CLASS_SIZE * (operand.split("\\\\[pP]", -1).length - 1L);
-                // An operator keeps its operand, and so does an empty quotation.
+                // After an operator or an empty \Q\E, a further repetition still applies to the previous operand.
                 last = "*+?".indexOf(next) >= 0 || operand.startsWith("\\Q") ? last + 1 : 1;
                 i = end - 1;
             }
@@ -92,7 +99,8 @@ public final class Regex {
         return size + outer.stream().mapToLong(Long::longValue).sum();
     }
 
-    /// Returns where a character, an escape, a quotation or a class ends, in which parentheses have no meaning.
+    /// Returns the index after the token at `start`: a character, an escape, a `\Q...\E` quotation
+    /// or a character class. Parentheses inside such a token do not form groups.
     private static int endOfOperand(String text, int start) {
         if (text.startsWith("\\Q", start)) {
             int end = text.indexOf("\\E", start + 2);
@@ -118,14 +126,15 @@ public final class Regex {
         steps.charge(worst);
         long startNanos = System.nanoTime();
         boolean isFound = pattern.matcher(text).find();
-        // Most searches use a small part of the expression at a time.
+        // Refund by the measured time, because most searches cost far less than the worst case.
         steps.refund(Math.max(0, worst - text.length() - (System.nanoTime() - startNanos) / NANOS_PER_STEP));
         return isFound;
     }
 
-    /// Returns the first match and then its groups, with an empty text for a group that took no part in it.
+    /// Returns the first match, followed by its capturing groups. A group that did not take part in
+    /// the match is an empty string.
     ///
-    /// @return empty if nothing matches
+    /// @return an empty list if nothing matches
     /// @throws ProgramException if the steps are used up
     public List<String> groupsIn(String text, Steps steps) {
         steps.charge(pattern.programSize() * (text.length() + 1L) * (pattern.groupCount() + 1));
@@ -135,7 +144,7 @@ public final class Regex {
                 .toList();
     }
 
-    /// Returns the first matches that do not overlap.
+    /// Returns the first `countMax` non-overlapping matches.
     ///
     /// @throws ProgramException if the steps are used up
     public List<String> matchesIn(String text, long countMax, Steps steps) {

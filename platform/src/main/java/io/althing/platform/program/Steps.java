@@ -2,8 +2,9 @@ package io.althing.platform.program;
 
 import io.althing.store.data.Limit;
 
-/// Counts the work that the programs of one request do, and ends it at a limit. A step is about as much as comparing
-/// one character. All steps can take a second, so they belong on a thread for reads, not on an event loop. One thread.
+/// The work budget for the client-supplied programs of one request, such as filters and regular
+/// expressions. A step costs about as much as comparing one character. Using up the default budget
+/// can take a second, so do such work on a read thread, not on an event loop. Not thread-safe.
 public final class Steps {
     @Limit(of = "steps of the filter, regular expressions, template or JSON Schema of one request")
     public static final long MAX = 50_000_000;
@@ -11,20 +12,22 @@ public final class Steps {
     private final String program;
     private long left;
 
-    /// @param program the subject of the error, such as "the filter"
+    /// Creates a budget of [#MAX] steps.
+    ///
+    /// @param program names the program in the error message, such as "the filter"
     public Steps(String program) {
         this(program, MAX);
     }
 
-    /// For work on a thread that others share, which needs a lower limit.
+    /// Creates a budget of `max` steps. Use a low limit for work on a thread that others share.
     public Steps(String program, long max) {
         this.program = program;
         this.left = max;
     }
 
-    /// Counts work before it is done.
+    /// Charges steps to the budget. Call this before doing the work.
     ///
-    /// @throws ProgramException if the limit is reached
+    /// @throws ProgramException if the budget is exceeded
     public void charge(long steps) {
         left -= steps;
         if (left < 0) {
@@ -32,7 +35,7 @@ public final class Steps {
         }
     }
 
-    /// Takes back steps that were charged for the worst case.
+    /// Returns steps to the budget that were charged for a worst case which did not occur.
     void refund(long steps) {
         left += steps;
     }

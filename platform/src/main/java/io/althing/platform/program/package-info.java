@@ -1,4 +1,5 @@
-/// Runs what clients send as a program, such as a regular expression, within a number of steps.
+/// Bounds the processor time for programs that clients supply, such as regular expressions and
+/// filters. Each request has a budget of steps.
 @NullMarked
 package io.althing.platform.program;
 

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of one range from a revision on, with the pairs before them, for a reader that asks for
-/// each batch. A slow reader holds no memory: it continues from the store's history. It checks no
-/// permission. Any thread.
+/// Reads the changes of a key range from a given revision on, one batch for each call of [#next].
+/// The events include the previous values. A slow reader buffers nothing, because the cursor
+/// continues from the store's history. It checks no permissions. Thread-safe.
 public final class ChangeCursor implements AutoCloseable {
     private static final int POLL_BYTES_MAX = 128 << 10;
 
@@ -24,17 +24,19 @@ public final class ChangeCursor implements AutoCloseable {
     private final AtomicReference<@Nullable CompletableFuture<PollResult>> waiting = new AtomicReference<>();
     private final AtomicBoolean isProgressWanted = new AtomicBoolean();
 
-    /// The number of wake-ups since the last turn began. Above 0 a turn is active or scheduled.
+    /// The number of wake-ups that [#turn] has not handled yet. While it is above 0, `turn` is
+    /// running or scheduled.
     private final AtomicInteger due = new AtomicInteger();
 
     /// @param executor reads the changes, and completes the futures
-    /// @param from the first revision of interest
+    /// @param from the first revision to report
     public ChangeCursor(WatchHub hub, Executor executor, KeyRange range, long from) {
         this.executor = executor;
         this.watcher = hub.open(range, from, true, true, true, this::wake);
     }
 
-    /// Returns the next events, or that they are compacted. Call it again only after its result.
+    /// Returns a future of the next batch of events, or of the notice that they have been
+    /// compacted. Do not call this again until the future has completed.
     public CompletableFuture<PollResult> next() {
         var result = new CompletableFuture<PollResult>();
         waiting.set(result);
@@ -42,7 +44,8 @@ public final class ChangeCursor implements AutoCloseable {
         return result;
     }
 
-    /// Lets [#next] return [PollResult.NoEvents] once, as soon as all changes are delivered.
+    /// Requests a progress notification: once all changes so far are delivered, [#next] completes
+    /// once with [PollResult.NoEvents].
     public void requestProgress() {
         isProgressWanted.set(true);
         wake();
@@ -89,7 +92,7 @@ public final class ChangeCursor implements AutoCloseable {
         }
     }
 
-    /// A future that still waits may never complete.
+    /// Closes the cursor. A pending future from [#next] may then never complete.
     @Override
     public void close() {
         waiting.set(null);

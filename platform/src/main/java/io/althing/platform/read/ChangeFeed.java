@@ -12,17 +12,21 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The changes of one range from a revision on. It goes on after a compaction, and after a snapshot has
-/// replaced the store. It checks no permission. Any thread.
+/// Pushes the changes of a key range to a listener, from a given revision on. If changes are lost,
+/// because of a compaction or because a snapshot has replaced the store, the feed calls
+/// [Listener#restart] and continues. It checks no permissions. Thread-safe.
 public final class ChangeFeed implements AutoCloseable {
-    /// Its methods are called one after the other, and must not block.
+    /// Receives the changes. Calls never overlap, and must not block.
     public interface Listener {
-        /// @param events whole revisions, in order
+        /// Receives the next changes.
+        ///
+        /// @param events the events in order; those of one revision are never split across calls
         void changed(List<KeyEvent> events);
 
-        /// Changes are missing, so the listener reads the state again.
+        /// Is called when changes have been lost. The listener must read the whole state again.
         ///
-        /// @return the revision of that state; the changes after it follow
+        /// @return the revision of the state that it has read; the feed continues after that
+        ///     revision
         long restart();
     }
 
@@ -31,19 +35,22 @@ public final class ChangeFeed implements AutoCloseable {
     private final KeyRange range;
     private final Listener listener;
 
-    // Guarded by this, which is not held during callbacks.
+    // The lock is not held during callbacks.
     @GuardedBy("this")
     private @Nullable WatchSubscription watch;
 
     @GuardedBy("this")
     private boolean isClosed;
 
-    /// @param from the first revision of interest
+    /// Starts a feed that calls the listener on `executor`.
+    ///
+    /// @param from the first revision to report
     public ChangeFeed(WatchHub hub, Executor executor, KeyRange range, long from, Listener listener) {
         this(hub, CallbackExecutor.on(executor), range, from, listener);
     }
 
-    /// @param executor may call the listener on the thread that applies the log
+    /// Starts a feed whose executor may call the listener directly on the thread that applies the
+    /// log.
     public ChangeFeed(WatchHub hub, CallbackExecutor executor, KeyRange range, long from, Listener listener) {
         this.hub = hub;
         this.executor = executor;
@@ -52,7 +59,8 @@ public final class ChangeFeed implements AutoCloseable {
         open(from);
     }
 
-    /// Returns a listener that only needs to know that something may have changed.
+    /// Returns a listener that ignores the events, and only runs `wake` when something may have
+    /// changed.
     ///
     /// @param revision returns the revision of the latest state
     public static Listener waking(Runnable wake, LongSupplier revision) {

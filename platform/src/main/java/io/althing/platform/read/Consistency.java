@@ -1,10 +1,10 @@
 package io.althing.platform.read;
 
-/// How new the state of a read is.
+/// Specifies how up to date the state that a read sees must be.
 public enum Consistency {
-    /// It has all writes that were acknowledged before the read began. This needs a leader.
+    /// The read sees all writes that were acknowledged before it began. This needs a leader.
     LINEARIZABLE,
 
-    /// It is the member's own state, which may be old.
+    /// The read sees the member's local state, which may be stale. This works without a leader.
     SERIALIZABLE
 }

@@ -9,25 +9,27 @@ import io.althing.store.module.VersionCompactedException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Reads the latest state that a member has applied.
+/// Reads a member's local state, which is the latest that it has applied and may be stale.
 public final class OwnState {
     private OwnState() {}
 
-    /// Reads on this thread, and checks no permission.
+    /// Reads the keyspace of a state machine on the calling thread, without checking permissions.
     ///
-    /// @param read is called again with a later state if a compaction has overtaken it
+    /// @param read computes the result; it is called again with a newer state if a compaction
+    ///     removes the state that it is reading
     /// @throws RequestException with `UNAVAILABLE` while the store is closed
     public static <T> T read(Member member, int stateMachine, Function<KeyspaceView, T> read) {
         return read(() -> read.apply(member.store().keys(stateMachine)));
     }
 
-    /// The same for a function that takes its views from the store itself.
+    /// Runs a read that gets its views from the store itself, with the same retries and errors as
+    /// [#read(Member, int, Function)].
     public static <T> T read(Supplier<T> read) {
         while (true) {
             try {
                 return read.get();
             } catch (VersionCompactedException _) {
-                // There is a later state.
+                // Retry with the newer state.
             } catch (EngineClosedException _) {
                 throw new RequestException(
                         ErrorKind.UNAVAILABLE, "althing: this member stops or installs a snapshot: try again");

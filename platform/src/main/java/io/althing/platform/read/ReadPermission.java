@@ -7,16 +7,17 @@ import io.althing.store.data.Bytes;
 import io.althing.store.data.KeyRange;
 import org.jspecify.annotations.Nullable;
 
-/// What a caller needs for a read. Roles grant ranges of keys, and each feature says which key stands
-/// for which of its names.
+/// The permission that a caller needs for a read. Roles grant access to ranges of keys, so each
+/// feature maps its objects to keys, such as `topic/NAME` for a topic.
 @FunctionalInterface
 public interface ReadPermission {
-    /// For a list, which must itself leave out what [StateAccess#mayRead] refuses.
+    /// Admits any authenticated user. Use it for a list, whose code must then leave out the entries
+    /// that [StateAccess#mayRead] refuses.
     ReadPermission ANY_USER = Authorizer::checkAuthenticated;
 
     ReadPermission ROOT = Authorizer::checkRoot;
 
-    /// Returns why the caller may not read; null if it may.
+    /// Returns the reason for refusing the caller, or null if the caller has this permission.
     @Nullable
     Failure check(Authorizer authorizer, Caller caller);
 
@@ -24,17 +25,19 @@ public interface ReadPermission {
         return of(KeyRange.single(key));
     }
 
-    /// Returns the permission to read all of a range.
+    /// Returns a permission that requires read access to every key of a range.
     static ReadPermission of(KeyRange range) {
         return (authorizer, caller) -> authorizer.checkRead(caller, range);
     }
 
-    /// Returns the permission to read at least one key of a range, for a list as with [#ANY_USER].
+    /// Returns a permission that requires read access to at least one key of a range. As with
+    /// [#ANY_USER], the list must filter its entries itself.
     static ReadPermission partOf(KeyRange range) {
         return (authorizer, caller) -> authorizer.checkReadPartOf(caller, range);
     }
 
-    /// Returns the permission to write a key, for what writers need to know.
+    /// Returns a permission that requires write access to a key. Use it for reads of data that
+    /// writers need.
     static ReadPermission toWrite(Bytes key) {
         return (authorizer, caller) -> authorizer.checkWrite(caller, KeyRange.single(key));
     }

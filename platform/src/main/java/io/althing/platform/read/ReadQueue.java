@@ -19,11 +19,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Requests that wait for a thread. Users take turns, so the flood of one delays another by one task. Any thread;
-/// the lock guards the queues.
+/// A bounded queue of requests that wait for a worker thread. It serves users in turn, so a flood
+/// from one user delays another user by only one task. Thread-safe.
 ///
-/// A request stays here when its client cancels it, and then its connection no longer counts its memory. So
-/// the queue has a limit of its own.
+/// The queue also limits the memory of its tasks. A cancelled request stays in the queue, but no
+/// longer counts towards its connection's memory.
 public final class ReadQueue {
     @Limit(
             of = "percentage of a member's heap for the requests in one queue of reads or checks",
@@ -45,27 +45,30 @@ public final class ReadQueue {
     @GuardedBy("this")
     private final SequencedMap<String, UserTasks> byUser = new LinkedHashMap<>();
 
-    /// The waiting tasks that count for the limit.
+    /// The number of waiting tasks that count towards `waitingMax`.
     @GuardedBy("this")
     private int waiting;
 
     @GuardedBy("this")
     private long waitingBytes;
 
-    /// @param threads get one task for each one in the queue
+    /// @param threads the workers. They get one task for each entry of the queue, and that task
+    ///     runs whichever entry is next
     ReadQueue(ExecutorService threads, int waitingMax) {
         this.threads = threads;
         this.waitingMax = waitingMax;
     }
 
-    /// Returns a queue whose threads end when they are idle, so there is nothing to close.
+    /// Creates a queue with `count` worker threads. The threads end when they are idle, so the
+    /// queue need not be closed.
     public static ReadQueue withThreads(int count, ThreadFactory factory, int waitingMax) {
         var threads = new ThreadPoolExecutor(count, count, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         threads.allowCoreThreadTimeOut(true);
         return new ReadQueue(threads, waitingMax);
     }
 
-    /// Runs work in the caller's turn. The future fails with `RESOURCE_EXHAUSTED` if too much waits.
+    /// Queues work for a caller, and returns its result. The future fails with `RESOURCE_EXHAUSTED`
+    /// if the queue is full.
     ///
     /// @param bytes the memory that the work holds while it waits
     public <T> CompletableFuture<T> submit(Caller caller, long bytes, Supplier<T> work) {
@@ -76,10 +79,11 @@ public final class ReadQueue {
                 : CompletableFuture.failedFuture(RequestErrors.of(Outcome.Reason.OVERLOADED));
     }
 
-    /// Adds a task, unless too much waits.
+    /// Adds a task unless the queue is full.
     ///
-    /// @param isLimited false for a task that is always added, and does not count
-    /// @return whether it was added
+    /// @param isLimited false to add the task even if the queue is full; it then does not count
+    ///     towards the number of tasks
+    /// @return whether the task was added
     /// @throws RejectedExecutionException after [#close]
     synchronized boolean offer(Caller caller, Runnable work, long bytes, boolean isLimited) {
         String user = Objects.requireNonNullElse(caller.user(), "");
@@ -89,7 +93,8 @@ public final class ReadQueue {
                         || SharedLimit.isReached(BYTES_MAX, waitingBytes, known == null ? 0 : known.bytes))) {
             return false;
         }
-        // First, as it may refuse. The thread waits for this lock.
+        // Submit to the executor first, because it may throw. The worker cannot take the task before this lock is
+        // released.
         threads.execute(() -> remove().run());
         UserTasks own = byUser.computeIfAbsent(user, _ -> new UserTasks());
         own.tasks.add(new Task(work, bytes, isLimited));
@@ -112,7 +117,7 @@ public final class ReadQueue {
         return task.work;
     }
 
-    /// Refuses further tasks. Those that wait still run.
+    /// Refuses further tasks. Tasks that are already queued still run.
     void close() {
         threads.shutdown();
     }

@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Repeats a read whenever what it depends on changes. Changes during a read cause only one more.
+/// Implements [StateAccess#observe]: repeats a read whenever the keys that it depends on change.
+/// Any number of changes during a read cause only one further read.
 final class RepeatedRead<T> {
     private record Reading<T>(Observed<T> observed, long revision) {}
 
@@ -21,12 +22,13 @@ final class RepeatedRead<T> {
     private final Observer<T> observer;
     private final AtomicBoolean isStale = new AtomicBoolean(true);
 
-    /// The number of wake-ups since a run last saw 0. Above 0, a run is active or the first one has not begun.
+    /// The number of wake-ups that [#run] has not handled yet. While it is above 0, a run is active
+    /// or pending. It starts at 1, so that nothing runs before the first [#runSoon].
     private final AtomicInteger wakeUps = new AtomicInteger(1);
 
     private volatile boolean isLong;
 
-    // Used by one run at a time.
+    // Only `run` uses the following fields, and runs never overlap.
     private List<KeyRange> ranges = List.of();
     private @Nullable T last;
 

@@ -12,14 +12,15 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Tells what outlasts its request, such as a stream, a waiting call or a session, within a second that
-/// users or permissions have changed. A [Subscription] needs none of this. Any thread.
+/// Notifies long-lived streams, waiting calls and sessions when users or permissions change, so
+/// that they can check their access again. The notification comes within about one second. A
+/// [Subscription] does this check itself. Thread-safe.
 public final class Revocations {
     private static final System.Logger LOG = System.getLogger(Revocations.class.getName());
 
     private final Member member;
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
-    /// Used by the timer only.
+    /// The users and roles at the last check. Only the timer thread uses this field.
     private AuthState known;
 
     /// @param executor runs the callbacks, which must not block
@@ -45,17 +46,18 @@ public final class Revocations {
         }
     }
 
-    /// Runs a task after each change.
+    /// Registers a listener that runs whenever users or permissions have changed.
     ///
-    /// @return ends this
+    /// @return an action that unregisters the listener
     public Runnable onChange(Runnable task) {
         listeners.add(task);
         return () -> listeners.remove(task);
     }
 
-    /// Calls back once when a caller does not have a permission any more, possibly within this call.
+    /// Calls `onLost` once when the caller no longer has a permission. If the caller lacks it
+    /// already, that happens before this method returns.
     ///
-    /// @return ends this without a callback
+    /// @return an action that stops the checks without calling `onLost`
     public Runnable guard(Caller caller, ReadPermission permission, Consumer<Failure> onLost) {
         var check = new Runnable() {
             @Override

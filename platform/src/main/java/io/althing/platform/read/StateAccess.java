@@ -25,13 +25,19 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Writes, reads and follows the state of one state machine on behalf of callers. Any thread; only
-/// [#readNow] blocks.
+/// Writes, reads and subscribes to the state of one state machine on behalf of callers. Get an
+/// instance from `ProtocolContext.access`. Thread-safe. Only [#readNow] and [#sizedFor] read on the
+/// calling thread, and can block.
 ///
-/// A future fails with a [RequestException], which a protocol without gRPC translates by its code
-/// and its [RequestException#reason]. A function that reads may throw a
-/// [io.althing.platform.state.RefusalException], or an [IllegalArgumentException] for a wrong request.
-/// It may be called again with a later state, and must not let the state or a row of it escape.
+/// The futures fail with a [RequestException]. A protocol translates it by its
+/// [RequestException#kind] and [RequestException#reason].
+///
+/// The functions that are passed as `read` follow these rules:
+///
+/// - They may throw a [io.althing.platform.state.RefusalException], or an
+///   [IllegalArgumentException] for an invalid request.
+/// - They may be called again with a later state, so they should have no side effects.
+/// - Their result must not refer to the state or to one of its rows.
 public final class StateAccess<O> {
     private static final int LONG_READ_KEYS = 2_000;
 
@@ -49,22 +55,26 @@ public final class StateAccess<O> {
         this.isLong = isLong;
     }
 
-    /// Returns the access for reads of a whole range, without pages. If the range has many keys now, they
-    /// run on a separate thread, so that a few clients that read everything do not delay the others.
+    /// Returns an access for reading a whole range without paging. If the range now has more than
+    /// 2,000 keys, the reads of that access run on a separate thread for long reads. So a few
+    /// clients that read everything do not delay the others.
     public StateAccess<O> sizedFor(Function<KeyspaceView, KeyRange> range) {
         return new StateAccess<>(
                 stateMachine, readers, readNow(keys -> keys.count(range.apply(keys))) > LONG_READ_KEYS);
     }
 
-    /// Validates an operation and replicates it. The store checks the caller's permissions.
+    /// Validates an operation, proposes it, and returns its response. The store checks the caller's
+    /// permissions. The future completes on the thread that applies the log, so its callbacks must
+    /// be short.
     ///
-    /// @param response the type of the response to this operation. The future completes on the thread that
-    ///     applies the log, so what depends on it must be short
+    /// @param response the expected type of the response to this operation
     public <R extends ModuleResponse> CompletableFuture<R> write(Caller caller, O operation, Class<R> response) {
         return write(caller, operation, response, (received, _) -> received);
     }
 
-    /// @param result makes the result from the response and the revision after the operation
+    /// Works like [#write(Caller, Object, Class)], but converts the response.
+    ///
+    /// @param result computes the result from the response and the revision after the operation
     public <R extends ModuleResponse, T> CompletableFuture<T> write(
             Caller caller, O operation, Class<R> response, BiFunction<R, Long, T> result) {
         try {
@@ -78,7 +88,7 @@ public final class StateAccess<O> {
         }
     }
 
-    /// Reads linearizably.
+    /// Checks the caller's permission, and reads the state linearizably.
     public <T> CompletableFuture<T> read(Caller caller, ReadPermission permission, Function<KeyspaceView, T> read) {
         return read(caller, permission, Consistency.LINEARIZABLE, read);
     }
@@ -119,8 +129,9 @@ public final class StateAccess<O> {
         readers.read(caller, asLong, bytes, task, result::completeExceptionally);
     }
 
-    /// Reads linearizably if that is possible. Otherwise this reads the member's own state, unless that is
-    /// older than what the client knows: for data that clients need also while the cluster has no leader.
+    /// Reads linearizably if possible, and otherwise falls back to the member's local state. The
+    /// read fails if that state is older than what the client has already seen. Use this for data
+    /// that clients need even while the cluster has no leader.
     ///
     /// @param knownRevision the greatest revision that the client has seen; 0 for none
     public <T> CompletableFuture<T> readEvenWithoutLeader(
@@ -128,7 +139,7 @@ public final class StateAccess<O> {
         var mayBegin = new CompletableFuture<Void>();
         long bytes = CallMemory.current().claimRequest();
         await(Consistency.LINEARIZABLE, () -> mayBegin.complete(null), error -> {
-            // A member that has just started may not know yet what it has told clients before.
+            // A member that has just restarted may be behind the state that it served before.
             if (readers.member.isCaughtUp() && readers.revision() >= knownRevision) {
                 mayBegin.complete(null);
             } else {
@@ -152,8 +163,8 @@ public final class StateAccess<O> {
         });
     }
 
-    /// Reads this member's own state on this thread, and checks no permission: for metrics, and for what
-    /// a subscription has reported.
+    /// Reads this member's local state on the calling thread, without checking permissions. Use it
+    /// for metrics, and to look up the details of a change that a subscription has reported.
     public <T> T readNow(Function<KeyspaceView, T> read) {
         return OwnState.read(readers.member, stateMachine.number(), read);
     }
@@ -163,13 +174,16 @@ public final class StateAccess<O> {
         return permission.check(readers.member.store().authorizer(), caller) == null;
     }
 
-    /// @throws RequestException unless the caller has the permission now
+    /// Checks that the caller has a permission now.
+    ///
+    /// @throws RequestException if the caller lacks the permission
     public void require(Caller caller, ReadPermission permission) {
         RequestErrors.throwIfFailed(permission.check(readers.member.store().authorizer(), caller));
     }
 
-    /// Returns a permission that a caller loses with any change of its user or its roles: for a subscription
-    /// to a list, which has no single permission because it leaves out what [#mayRead] refuses.
+    /// Returns a permission that the caller loses as soon as its user or one of its roles changes.
+    /// Use it for a subscription to a list that is filtered with [#mayRead]. No single permission
+    /// covers such a list, so the subscription must end whenever the filter could change.
     public ReadPermission unchangedRights(Caller caller) {
         List<?> granted = rightsOf(caller);
         return (_, _) -> granted.equals(rightsOf(caller)) ? null : Failure.PERMISSION_DENIED;
@@ -183,19 +197,23 @@ public final class StateAccess<O> {
                 : List.of(user, user.roles().stream().map(auth::role).toList());
     }
 
-    /// For protocols that cannot tell their clients why a subscription has ended.
+    /// Checks in advance that the caller is below its limit of watches. This is for protocols that
+    /// cannot tell their clients later why a subscription has ended.
     ///
-    /// @throws RequestException `RESOURCE_EXHAUSTED` unless the caller may have one more subscription
+    /// @throws RequestException `RESOURCE_EXHAUSTED` if the caller may not open another
+    ///     subscription
     public void requireWatch(Caller caller) {
         try (var counter = readers.userMeters.watchCounter()) {
             counter.add(caller);
         }
     }
 
-    /// Passes on each change of a range, as long as the caller has the permission.
+    /// Subscribes to every change in a range, for as long as the caller has the permission.
     ///
-    /// @param from the first revision of interest: one more than that of the state which the caller has read
-    /// @param onEnd is called if the subscription ends by itself, possibly during this call or another callback
+    /// @param from the first revision to report; usually one more than the revision that the caller
+    ///     has read
+    /// @param onEnd is called if the subscription ends with an error. That can happen before this
+    ///     method returns, or during a call of the listener
     public Subscription follow(
             Caller caller,
             ReadPermission permission,
@@ -234,10 +252,11 @@ public final class StateAccess<O> {
         return subscription;
     }
 
-    /// Reads a value, and again whenever it may have changed, as long as the caller has the permission.
-    /// Values in between can be left out.
+    /// Subscribes to a value that is computed from the state, for as long as the caller has the
+    /// permission. The value is read now, and again whenever the keys that it depends on change.
+    /// Intermediate values may be skipped.
     ///
-    /// @param consistency of the first value
+    /// @param consistency how up to date the first value must be
     public <T> Subscription observe(
             Caller caller,
             ReadPermission permission,
@@ -247,7 +266,7 @@ public final class StateAccess<O> {
         var subscription = new Subscription(readers, caller, permission, observer::ended);
         var observation = new RepeatedRead<>(readers, stateMachine.number(), isLong, subscription, read, observer);
         subscription.onResume(observation::wake);
-        // A member that has not caught up could judge by permissions that are out of date.
+        // Wait before the first check, because a member that has not caught up may have outdated permissions.
         await(
                 consistency,
                 () -> {
@@ -258,7 +277,9 @@ public final class StateAccess<O> {
         return subscription;
     }
 
-    /// Serves a streaming call with [#observe], linearizably. To be called within the call's handler.
+    /// Serves a server-streaming gRPC call with the values of [#observe], the first of which is
+    /// linearizable. It handles flow control and cancellation. Call this before the handler
+    /// returns.
     public <T> void stream(
             Caller caller,
             ReadPermission permission,
@@ -267,7 +288,7 @@ public final class StateAccess<O> {
         var out = (ServerCallStreamObserver<T>) call;
         var subscription = new CompletableFuture<Subscription>();
         out.setOnCancelHandler(() -> Background.logFailure(subscription.thenAccept(Subscription::close)));
-        // An interceptor can end the call, too: when this member has lost its leader.
+        // An interceptor can close the call too, for example when this member has lost its leader.
         out.setOnCloseHandler(() -> Background.logFailure(subscription.thenAccept(Subscription::close)));
         out.setOnReadyHandler(() -> Background.logFailure(subscription.thenAccept(Subscription::resume)));
         subscription.complete(observe(caller, permission, Consistency.LINEARIZABLE, read, new Observer<>() {

@@ -18,7 +18,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
-/// The threads that read the state of features at one member, and its open subscriptions. Any thread.
+/// Holds the threads that read the features' state at one member, and tracks the open
+/// subscriptions. Features use it through [StateAccess]. Thread-safe.
 public final class StateReaders implements AutoCloseable {
     private static final int THREADS_MIN = 4;
 
@@ -27,8 +28,9 @@ public final class StateReaders implements AutoCloseable {
             beyond = "try later; the last eighth is for users who have few")
     static final int WAITING_MAX = 20_000;
 
-    /// A read that needs more begins again on the thread for long reads. So it delays no short ones, and
-    /// only one at a time holds much memory.
+    /// The most bytes that a short read may load. A read that needs more is restarted on the single
+    /// thread for long reads. So it does not delay short reads, and only one large read holds
+    /// memory at a time.
     static final long SHORT_READ_BYTES = 8 << 20;
 
     private static final long SHORT_READ_STEPS = 500_000;
@@ -46,7 +48,7 @@ public final class StateReaders implements AutoCloseable {
 
     private final Revocations revocations;
 
-    /// @param watchExecutor passes on the changes of subscriptions
+    /// @param watchExecutor delivers the changes to subscriptions
     public StateReaders(
             Member member,
             UserMeters userMeters,
@@ -62,7 +64,7 @@ public final class StateReaders implements AutoCloseable {
                 WAITING_MAX);
         this.longReads = new ReadQueue(Executors.newSingleThreadExecutor(threads), WAITING_MAX);
         this.revocations = new Revocations(member, watchExecutor, timers);
-        // Each delivery checks the permission. This also ends subscriptions that have nothing to deliver.
+        // Each delivery checks the permission. This listener also ends subscriptions that have nothing to deliver.
         revocations.onChange(
                 () -> execute(Caller.ANONYMOUS, false, () -> subscriptions.forEach(Subscription::isAllowed), _ -> {}));
     }
@@ -71,7 +73,7 @@ public final class StateReaders implements AutoCloseable {
         return revocations;
     }
 
-    /// Returns the budget of one attempt of a read.
+    /// Returns the work budget for one attempt of a short or a long read.
     static WorkBudget budget(boolean isLong) {
         return isLong
                 ? WorkBudget.forRead(Long.MAX_VALUE, Runtime.getRuntime().maxMemory() / 100 * READ_HEAP_PERCENT)
@@ -82,14 +84,15 @@ public final class StateReaders implements AutoCloseable {
         return member.store().revision();
     }
 
-    /// Runs a single read of a client, unless too many wait.
+    /// Queues a one-time read of a client. If the queue is full, calls `onRefused` instead.
     ///
-    /// @param bytes the memory of its request
+    /// @param bytes the memory that the request holds while it waits
     void read(Caller caller, boolean isLong, long bytes, Runnable task, Consumer<RequestException> onRefused) {
         offer(caller, isLong, bytes, task, true, onRefused);
     }
 
-    /// Runs a task of a subscription, which never has more than one waiting.
+    /// Queues a task of a subscription. It is accepted even if the queue is full, because each
+    /// subscription has at most one waiting task.
     ///
     /// @param isLong whether the task reads many keys: see [StateAccess#sizedFor]
     void execute(Caller caller, boolean isLong, Runnable task, Consumer<RequestException> onStopped) {
@@ -126,7 +129,8 @@ public final class StateReaders implements AutoCloseable {
         }
     }
 
-    /// Ends all subscriptions, and those that begin from now on: their clients continue at another member.
+    /// Ends all current and future subscriptions at shutdown, with an error that makes their
+    /// clients continue at another member.
     public void drain() {
         isDrained = true;
         subscriptions.forEach(each -> each.fail(RequestErrors.serverStopped()));

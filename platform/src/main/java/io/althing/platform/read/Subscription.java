@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// What one caller follows. It ends when it is closed, when the caller loses the permission, and
-/// before the member stops. Any thread.
+/// A handle to one caller's subscription to changes of the state; see [StateAccess#follow] and
+/// [StateAccess#observe]. The subscription ends when it is closed, when the caller loses the
+/// permission, or when the member shuts down. Thread-safe.
 public final class Subscription implements AutoCloseable {
     final Caller caller;
     private final StateReaders readers;
@@ -29,7 +30,8 @@ public final class Subscription implements AutoCloseable {
         this.counter = readers.userMeters.watchCounter();
     }
 
-    /// Counts this as a watch of its user; ends it if the user has as many as it may.
+    /// Counts this subscription towards its user's limit of watches. Ends it if the limit is
+    /// reached.
     void count() {
         try {
             counter.add(caller);
@@ -38,7 +40,7 @@ public final class Subscription implements AutoCloseable {
         }
     }
 
-    /// Tells an observation that its [Observer#isReady] may be true again.
+    /// Resumes the delivery of values after [Observer#isReady] has returned false.
     public void resume() {
         resume.run();
     }
@@ -47,7 +49,7 @@ public final class Subscription implements AutoCloseable {
         resume = action;
     }
 
-    /// Replaces the feeds.
+    /// Replaces the feeds that this subscription owns, and closes the old ones.
     void hold(List<ChangeFeed> next) {
         feeds.forEach(ChangeFeed::close);
         feeds = next;
@@ -56,7 +58,8 @@ public final class Subscription implements AutoCloseable {
         }
     }
 
-    /// Returns whether this goes on; ends it if the caller has lost the permission.
+    /// Checks the caller's permission, and ends the subscription if it is lost. Returns whether the
+    /// subscription is still open.
     boolean isAllowed() {
         if (permission.check(readers.member.store().authorizer(), caller) instanceof Failure failure) {
             fail(RequestErrors.of(failure));
@@ -84,7 +87,8 @@ public final class Subscription implements AutoCloseable {
         return true;
     }
 
-    /// Ends this without a callback. A callback that is under way may still finish.
+    /// Ends the subscription without calling its error callback. A callback that is already running
+    /// may still finish.
     @Override
     public void close() {
         end();

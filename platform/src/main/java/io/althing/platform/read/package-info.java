@@ -1,5 +1,6 @@
-/// How services and protocols reach the state of a feature: writes, reads with a declared
-/// permission, and subscriptions.
+/// Gives services and protocols access to the state of a feature: writes, reads and subscriptions.
+/// Start at `StateAccess`. Each read and each subscription names the `ReadPermission` that its
+/// caller needs, and a subscription ends when the caller loses that permission.
 @NullMarked
 package io.althing.platform.read;
 

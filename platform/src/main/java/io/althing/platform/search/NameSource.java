@@ -11,15 +11,17 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// One kind of names that the search finds, such as topics.
+/// Supplies one kind of name to the search, such as the names of topics.
 ///
-/// @param kind lower-case letters and hyphens that no other source has
-/// @param names returns the names that begin with a text, as a stream that reads only as far as it
-///     is consumed. If it cannot seek to them, it returns none for a text that is not empty
-/// @param isVisible whether the caller may learn of a name; asked only for names that match
+/// @param kind a unique label in lower-case letters and hyphens, such as `topic`
+/// @param names returns the names with a given prefix as a lazy stream. An empty prefix requests
+///     all names. A source that cannot seek to a prefix efficiently returns nothing for other
+///     prefixes
+/// @param isVisible returns whether the caller may see a name; it is called only for names that
+///     match
 public record NameSource(
         String kind, BiFunction<Scope, String, Stream<Bytes>> names, BiPredicate<Scope, Bytes> isVisible) {
-    /// What one search reads, and for which caller.
+    /// The context of one search: the store to read, and the caller.
     public record Scope(StoreView store, Caller caller) {
         /// Returns the latest state of a state machine.
         public KeyspaceView keys(int stateMachine) {
@@ -31,7 +33,8 @@ public record NameSource(
         }
     }
 
-    /// Returns a source of texts, each of which needs the permission to read one key.
+    /// Creates a source of names that are strings. A caller sees a name if it may read the key that
+    /// `permissionKey` returns for that name.
     public static NameSource of(
             String kind,
             int stateMachine,
@@ -43,7 +46,7 @@ public record NameSource(
                 (scope, name) -> scope.may(ReadPermission.of(permissionKey.apply(text(name)))));
     }
 
-    /// Returns the text whose UTF-8 a name is.
+    /// Decodes a name from UTF-8.
     public static String text(Bytes name) {
         return new String(name.array(), StandardCharsets.UTF_8);
     }

@@ -28,8 +28,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// althing.v1.Search. There is no index: a search examines a limited number of names of each kind,
-/// on one thread, so that searches cannot delay other requests.
+/// Implements `althing.v1.Search`. There is no index: a search scans a limited number of names of
+/// each kind. All searches share one thread, so that they cannot delay other requests.
 public final class SearchService extends SearchGrpc.SearchImplBase {
     @Limit(of = "text of a search", unit = Limit.Unit.CHARACTERS)
     private static final int TEXT_LENGTH_MAX = 256;
@@ -40,8 +40,9 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
     @Limit(of = "names of one kind that a search examines", beyond = "others are found by their beginning only")
     private static final int EXAMINED_MAX = 20_000;
 
-    /// A permission can depend on a large row. This is a time, because a count of bytes would tell exactly
-    /// whether a hidden name matches.
+    /// The time that a search may spend on matching names that the user may not see. Checking a
+    /// permission can require reading a large row. The limit is a time, because a limit in bytes
+    /// would reveal exactly whether a hidden name matches.
     @Limit(
             of = "time in which a search skips names of one kind that its user may not read",
             beyond = "the response says that it is partial")
@@ -125,8 +126,9 @@ public final class SearchService extends SearchGrpc.SearchImplBase {
                 .build();
     }
 
-    /// Adds names with a prefix that contain `part`, until there is one more than a response has.
-    /// Returns false if there were too many names to examine.
+    /// Adds to `found` the visible names that have the prefix and contain `part`. Stops once it has
+    /// one name more than fits into a response. Returns false if it gave up before examining all
+    /// names.
     private static boolean collect(
             NameSource source, NameSource.Scope scope, String prefix, String part, Set<Bytes> found) {
         long endNanos = System.nanoTime() + SKIPPING_MAX.toNanos();

@@ -1,4 +1,5 @@
-/// The search over all names, to which each feature contributes its own.
+/// The console's search over the names of all objects. Each feature contributes its names through a
+/// `NameSource`.
 @NullMarked
 package io.althing.platform.search;
 

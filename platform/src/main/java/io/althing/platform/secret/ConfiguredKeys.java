@@ -2,7 +2,8 @@ package io.althing.platform.secret;
 
 import org.jspecify.annotations.Nullable;
 
-/// The master keys of a member, which the feature with the setting `--secret-keys` provides to the others.
+/// Holds a member's master keys. The feature that owns the setting `--secret-keys` shares this
+/// record with the other features.
 ///
-/// @param keys null if the member has none
+/// @param keys the master keys; null if none are configured
 public record ConfiguredKeys(@Nullable MasterKeys keys) {}

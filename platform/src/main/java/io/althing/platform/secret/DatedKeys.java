@@ -17,16 +17,17 @@ import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Master keys in a file. Each has the day (UTC) from which it is used, so that all members can get
-/// a new key before one of them uses it. The file is read again when it changes.
+/// Master keys from a file, each named after the day (UTC) from which it is used. With a future
+/// date, an operator can distribute a new key to all members before any of them uses it. The file
+/// is reloaded when it changes.
 final class DatedKeys implements MasterKeys {
     private static final System.Logger LOG = System.getLogger(DatedKeys.class.getName());
 
-    /// RFC 3394. It detects a wrong key.
+    /// The AES key wrap algorithm of RFC 3394, which detects a wrong key when it unwraps.
     private static final String WRAPPING = "AESWrap";
 
     interface Source {
-        /// The keys by date.
+        /// Reads the keys, by their dates in the form `2027-01-31`.
         Map<String, SecretKey> read() throws IOException;
     }
 
@@ -37,6 +38,8 @@ final class DatedKeys implements MasterKeys {
 
     private record Loaded(FileTime modified, SortedMap<LocalDate, SecretKey> keys) {}
 
+    /// Loads the keys for the first time.
+    ///
     /// @throws IOException if the file cannot be read or has no keys
     DatedKeys(Path file, Source source, InstantSource clock) throws IOException {
         this.file = file;
@@ -49,7 +52,7 @@ final class DatedKeys implements MasterKeys {
         try {
             return Files.getLastModifiedTime(file);
         } catch (IOException _) {
-            // Reported when it is read.
+            // The error is reported when the file is read.
             return FileTime.fromMillis(0);
         }
     }
@@ -81,7 +84,7 @@ final class DatedKeys implements MasterKeys {
             try {
                 loaded = load(modified);
             } catch (IOException e) {
-                // Once for each change of the file.
+                // Keep the old keys but store the new time, so that each change of the file is logged only once.
                 loaded = new Loaded(modified, known.keys);
                 LOG.log(System.Logger.Level.WARNING, "event=secret_keys_unreadable reason=\"{0}\"", e.getMessage());
             }
@@ -89,7 +92,8 @@ final class DatedKeys implements MasterKeys {
         return loaded.keys;
     }
 
-    /// The last one whose day has come; the first one if there is none yet.
+    /// Returns the newest key whose date is today or earlier. If all dates are in the future,
+    /// returns the earliest key.
     @Override
     public String current() {
         var keys = keys();

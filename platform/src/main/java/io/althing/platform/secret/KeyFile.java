@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 
-/// `file:PATH`: a text file with a line for each key: the day from which it is used, and 32 random
-/// bytes in Base64. Lines that begin with `#` are comments.
+/// Provides master keys from a text file, for `--secret-keys file:PATH`. Each line has one key: the
+/// date from which it is used, and 32 random bytes in Base64. Lines that begin with `#` are
+/// comments.
 public final class KeyFile implements KeyProvider {
     private static final int KEY_BYTES = 32;
 

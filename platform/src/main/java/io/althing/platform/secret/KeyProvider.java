@@ -2,16 +2,17 @@ package io.althing.platform.secret;
 
 import java.io.IOException;
 
-/// Opens master keys of one kind. A jar on the server's class path adds another kind, such as keys
-/// of a cloud service: list the class in
+/// The plug-in interface for a source of master keys, such as a file or a cloud's key service. To
+/// add a source, put a jar on the server's class path, and list the implementing class in
 /// `META-INF/services/io.althing.platform.secret.KeyProvider`.
 public interface KeyProvider {
-    /// What `--secret-keys` begins with, before a colon.
+    /// Returns the prefix that selects this provider in `--secret-keys`, such as `file` for
+    /// `file:PATH`.
     String scheme();
 
-    /// May block.
+    /// Opens the master keys at a location. May block.
     ///
-    /// @param location the rest of `--secret-keys`
-    /// @throws IOException if there are no keys; the message says what to do
+    /// @param location the part of `--secret-keys` after the colon
+    /// @throws IOException if the keys cannot be opened; the message must say what to do
     MasterKeys open(String location) throws IOException;
 }

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import javax.crypto.SecretKey;
 
-/// `pkcs12:STORE,PASSWORD-FILE`: a key store in the format PKCS#12, and a file with its password.
-/// It has AES keys whose aliases are the days from which they are used.
+/// Provides master keys from a PKCS#12 key store, for `--secret-keys pkcs12:STORE,PASSWORD-FILE`.
+/// The store holds AES keys. The alias of each key is the date from which it is used.
 public final class KeyStoreFile implements KeyProvider {
     @Override
     public String scheme() {

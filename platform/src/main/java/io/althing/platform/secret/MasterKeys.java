@@ -4,25 +4,28 @@ import java.io.IOException;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
 
-/// The keys that encrypt all data keys. The cluster never stores them: each
-/// member gets them from outside. Any thread; all methods may block.
+/// The master keys that encrypt all data keys. The cluster never stores them: each member gets them
+/// from a [KeyProvider]. Implementations must be thread-safe. All methods may block.
 public interface MasterKeys {
-    /// The name of the key that encrypts new data keys. When it becomes another one, the cluster
-    /// encrypts all data keys again.
+    /// Returns the name of the master key with which to encrypt new data keys. When the name
+    /// changes, the cluster re-encrypts all data keys.
     String current() throws IOException;
 
-    /// Encrypts a data key.
+    /// Encrypts a data key with the named master key.
     ///
-    /// @throws IOException if there is no master key of this name, or no connection to it
+    /// @throws IOException if there is no master key of this name, or its service cannot be reached
     byte[] wrap(String masterKey, byte[] dataKey) throws IOException;
 
-    /// Decrypts a data key.
+    /// Decrypts a data key with the named master key.
     ///
-    /// @throws IOException as for [#wrap], or if it was encrypted with another master key
+    /// @throws IOException as for [#wrap], or if the data key was encrypted with a different master
+    ///     key
     byte[] unwrap(String masterKey, byte[] wrapped) throws IOException;
 
-    /// @param setting as for `--secret-keys`
-    /// @throws IOException if there are no such keys; the message says what to do
+    /// Opens the master keys with the [KeyProvider] that the setting names.
+    ///
+    /// @param setting the value of `--secret-keys`, such as `file:/etc/althing/secret-keys`
+    /// @throws IOException if the keys cannot be opened; the message says what to do
     static MasterKeys open(String setting) throws IOException {
         var providers = new TreeMap<String, KeyProvider>();
         for (KeyProvider each : ServiceLoader.load(KeyProvider.class, KeyProvider.class.getClassLoader())) {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Durations in the notation of Go, which etcd's flags and files use: `1h30m`, `1.5s`, `500ms`, or
-/// a plain number of nanoseconds.
+/// Parses and formats durations in Go's notation, which etcd's flags and files use: `1h30m`,
+/// `1.5s`, `500ms`, or a plain number of nanoseconds.
 public final class GoDuration {
     private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d*)?|\\.\\d+)(ns|us|µs|ms|s|m|h)");
     private static final Pattern WHOLE = Pattern.compile("(?:" + PART.pattern() + ")+");
@@ -16,7 +16,9 @@ public final class GoDuration {
 
     private GoDuration() {}
 
-    /// @throws NumberFormatException if the text is no duration, or one of more than 292 years
+    /// Parses a duration.
+    ///
+    /// @throws NumberFormatException if the text is not a duration, or exceeds 292 years
     public static Duration parse(String text) {
         if (text.length() > DIGITS_MAX) {
             throw new NumberFormatException(text.length() + " characters");
@@ -39,7 +41,8 @@ public final class GoDuration {
         }
     }
 
-    /// Uses [BigDecimal] only for fractions: to load it takes longer than to parse all flags.
+    /// Converts a number of units to nanoseconds. It uses [BigDecimal] only for fractions, because
+    /// loading that class takes longer than parsing all flags.
     private static long nanos(String number, long unit) {
         return number.contains(".")
                 ? new BigDecimal(number)
@@ -49,8 +52,8 @@ public final class GoDuration {
                 : Math.multiplyExact(Long.parseLong(number), unit);
     }
 
-    /// Returns the shortest notation, such as `1m20s`; Go itself writes `1h0m0s` for an hour and also
-    /// reads `1h`.
+    /// Formats a duration without its zero parts, such as `1m20s` or `1h`. Go would write `1h0m0s`,
+    /// but parses both forms.
     public static String format(Duration duration) {
         long nanos = duration.toNanos();
         if (nanos == 0) {

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// An address where a protocol listens. The scheme is always given, so that no port is unencrypted
-/// by oversight.
+/// An address on which a protocol listens, such as `tls://0.0.0.0:2181`. The scheme is required, so
+/// that no port is left unencrypted by accident.
 ///
-/// @param address unresolved; port 0 takes any free port
+/// @param address the host and port, not yet resolved; port 0 chooses any free port
 public record ListenUrl(Transport transport, InetSocketAddress address) {
     public static final int PORT_MAX = 65_535;
 
@@ -33,7 +33,7 @@ public record ListenUrl(Transport transport, InetSocketAddress address) {
         return parse(value, Set.of(Transport.UDP), "udp://host:port");
     }
 
-    /// @param value URLs separated by commas; empty for none
+    /// Parses a comma-separated list of URLs. An empty value gives an empty list.
     private static List<ListenUrl> parse(String value, Set<Transport> allowed, String expected) {
         List<ListenUrl> urls = new ArrayList<>();
         for (String text : value.isBlank() ? new String[0] : value.split(",", -1)) {

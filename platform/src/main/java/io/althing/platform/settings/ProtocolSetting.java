@@ -4,26 +4,30 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One setting of a protocol module. The server adds the name of the protocol: `max-connections` of
-/// `zookeeper` is the flag `--zookeeper-max-connections`, the variable
-/// `ALTHING_ZOOKEEPER_MAX_CONNECTIONS` and the key `max-connections` under `zookeeper` in the
-/// configuration file.
+/// Declares one setting of a protocol or a feature. For a protocol, the server adds the protocol's
+/// name. For example, `max-connections` of `zookeeper` becomes:
 ///
-/// Declare each setting as a constant of the module: [ProtocolSettings#get] finds it by identity.
+/// - the flag `--zookeeper-max-connections`;
+/// - the environment variable `ALTHING_ZOOKEEPER_MAX_CONNECTIONS`;
+/// - the key `max-connections` under `zookeeper` in the configuration file.
+///
+/// Declare each setting as a constant of the module, because [ProtocolSettings#get] finds it by
+/// identity.
 ///
 /// @param name lower-case words with hyphens, without the name of the protocol
-/// @param defaultValue as an operator would write it; must be valid. `true` and `false` make the
-///     setting a switch, which needs no value on a command line
-/// @param description one line for `althing serve --help`, lower case, with the unit
-/// @param parser checks and converts a value
+/// @param defaultValue the default, as an operator would write it; it must be valid. With `true` or
+///     `false` the setting is a switch, which needs no value on the command line
+/// @param description one line for `althing serve --help`, in lower case and with the unit
+/// @param parser validates and converts a value
 public record ProtocolSetting<T>(String name, String defaultValue, String description, Parser<T> parser) {
-    /// Converts the text that an operator gave.
+    /// Validates and converts the text of a setting.
     @FunctionalInterface
     public interface Parser<T> {
-        /// Called by one thread, before the member starts; must not change anything.
+        /// Parses a value. This is called before the member starts and again at each
+        /// [ProtocolSettings#get], so it must have no side effects.
         ///
-        /// @throws IllegalArgumentException if the value is not valid. The message continues a
-        ///     sentence that begins with the name of the flag: `must be a number, not "x"`
+        /// @throws IllegalArgumentException if the value is not valid. The server puts the name of
+        ///     the flag in front of the message, so word it like `must be a number, not "x"`
         T parse(String value);
     }
 
@@ -41,38 +45,40 @@ public record ProtocolSetting<T>(String name, String defaultValue, String descri
         return new ProtocolSetting<>(name, Boolean.toString(defaultValue), description, ProtocolSetting::parseFlag);
     }
 
-    /// @param min the least valid value
-    /// @param max the greatest valid value
+    /// Declares a setting for a whole number from `min` to `max`, both inclusive.
     public static ProtocolSetting<Integer> number(String name, int defaultValue, int min, int max, String description) {
         return new ProtocolSetting<>(
                 name, Integer.toString(defaultValue), description, value -> parseNumber(value, min, max));
     }
 
-    /// @param defaultValue in Go's notation, such as `10m` or `500ms`
+    /// Declares a setting for a duration.
+    ///
+    /// @param defaultValue the default in Go's notation, such as `10m` or `500ms`
     /// @param min the shortest valid duration
     public static ProtocolSetting<Duration> duration(
             String name, String defaultValue, Duration min, String description) {
         return new ProtocolSetting<>(name, defaultValue, description, value -> parseDuration(value, min));
     }
 
-    /// URLs where the protocol listens with TCP: `tcp://host:port` without encryption,
-    /// `tls://host:port` with the certificates of the client port. The default is a port on
-    /// loopback.
+    /// Declares a setting for the URLs on which a protocol listens with TCP. `tcp://host:port` is
+    /// unencrypted; `tls://host:port` uses the certificates of the client port. The default is
+    /// `wellKnownPort` on loopback.
     ///
-    /// @param wellKnownPort where clients of this protocol look for a server
+    /// @param wellKnownPort the port on which clients of this protocol usually expect a server
     public static ProtocolSetting<List<ListenUrl>> tcp(String name, int wellKnownPort, String description) {
         return new ProtocolSetting<>(name, "tcp://127.0.0.1:" + wellKnownPort, description, ListenUrl::parseTcp);
     }
 
-    /// URLs where the protocol listens with UDP: `udp://host:port`. The default is a port on
-    /// loopback.
+    /// Declares a setting for the URLs on which a protocol listens with UDP, as `udp://host:port`.
+    /// The default is `wellKnownPort` on loopback.
     ///
-    /// @param wellKnownPort where clients of this protocol look for a server
+    /// @param wellKnownPort the port on which clients of this protocol usually expect a server
     public static ProtocolSetting<List<ListenUrl>> udp(String name, int wellKnownPort, String description) {
         return new ProtocolSetting<>(name, "udp://127.0.0.1:" + wellKnownPort, description, ListenUrl::parseUdp);
     }
 
-    /// Settings are constants. To compare components, the JVM would generate code at each start.
+    /// Compares by identity, which is enough because settings are constants. The default `equals`
+    /// of a record would make the JVM generate code at every start.
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other;

@@ -6,21 +6,21 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Finds the name that a user probably meant.
+/// Suggests the name that a user probably meant, for "did you mean" messages.
 public final class Spelling {
     private static final int DISTANCE_MAX = 4;
 
     private Spelling() {}
 
-    /// Returns the most similar known name; empty if each needs more than four changed characters.
-    /// Upper and lower case count as the same.
+    /// Returns the known name that is most similar to `given`, ignoring case. Returns empty if
+    /// every name differs by more than four edits.
     public static Optional<String> nearest(String given, Stream<String> known) {
         return known.filter(each -> Math.abs(each.length() - given.length()) <= DISTANCE_MAX)
                 .filter(each -> distance(each, given) <= DISTANCE_MAX)
                 .min(Comparator.comparingInt(each -> distance(each, given)));
     }
 
-    /// Levenshtein's edit distance.
+    /// Returns the Levenshtein distance of two texts, ignoring case.
     private static int distance(String first, String second) {
         String a = first.toLowerCase(Locale.ROOT);
         String b = second.toLowerCase(Locale.ROOT);

@@ -1,5 +1,5 @@
-/// Settings of protocol modules: declared by the module, read by the server from flags, environment
-/// or file.
+/// The settings of protocols and features. A module declares each setting as a `ProtocolSetting`.
+/// The server reads the values from flags, the environment or the configuration file.
 @NullMarked
 package io.althing.platform.settings;
 

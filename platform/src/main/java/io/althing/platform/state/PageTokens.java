@@ -12,20 +12,21 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Turns the key of the row after which a list continues into a token, and back. The key of a row that
-/// the caller may not read is sealed with AES-GCM. Its nonce is derived from the secret and the key, so
-/// that no random numbers are needed.
+/// Converts between page tokens and the key of the row after which a list continues. If the caller
+/// may not read that row, the key is encrypted ("sealed") with AES-GCM, so that the token does not
+/// reveal it. The nonce is derived from the secret and the key, so no random numbers are needed.
 public final class PageTokens {
     @Limit(of = "rows that one page of a list examines", beyond = "the page is shorter, and has a token for the next")
     public static final int SCAN_MAX = 10_000;
 
-    /// Begins a sealed token, and is not in the alphabet of Base64.
+    /// The prefix of a sealed token. It cannot occur in a plain token, which is Base64.
     private static final String SEALED = "~";
 
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
 
-    /// Keys are padded to a multiple of this, so that a token hides the length of a name, too.
+    /// Keys are padded to a multiple of this size before encryption, so that a token also hides the
+    /// length of a name.
     private static final int BLOCK_BYTES = 128;
 
     private PageTokens() {}
@@ -34,7 +35,9 @@ public final class PageTokens {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(key.array());
     }
 
-    /// @param secret see [io.althing.store.module.KeyspaceView#secret]
+    /// Returns an encrypted token for a key.
+    ///
+    /// @param secret the secret from [io.althing.store.module.KeyspaceView#secret]
     public static String sealed(Bytes key, Bytes secret) {
         byte[] content = new ByteWriter(BLOCK_BYTES).writeBytes(key).toByteArray();
         byte[] padded = Arrays.copyOf(content, Math.ceilDiv(content.length, BLOCK_BYTES) * BLOCK_BYTES);
@@ -48,7 +51,10 @@ public final class PageTokens {
         }
     }
 
-    /// @throws IllegalArgumentException if the token is malformed, or was sealed with another secret
+    /// Returns the key that a plain or sealed token stands for.
+    ///
+    /// @throws IllegalArgumentException if the token is malformed, or was sealed with another
+    ///     secret
     public static Bytes keyOf(String token, Bytes secret) {
         if (!token.startsWith(SEALED)) {
             return Bytes.wrap(Base64.getUrlDecoder().decode(token));

@@ -1,6 +1,7 @@
 package io.althing.platform.state;
 
-/// Ends an operation or a read with a [Refusal]. The changes of the operation are taken back.
+/// Thrown to end an operation or a read with a [Refusal]. Any changes that the operation has made
+/// are rolled back.
 public final class RefusalException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -6,14 +6,16 @@ import io.althing.store.module.KeyspaceView;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// One entry of a [Table]. Its key and value are decoded when they are first needed. For one thread.
+/// One entry of a [Table], with its revisions and its lease. The key and the value are decoded on
+/// first access. Not thread-safe.
 public final class Row<K, V> {
     private final Table<K, V> table;
     private final KeyValue pair;
 
     private final WorkBudget budget;
 
-    /// The state in which the pair was listed without reading its value; null if the value was read.
+    /// The state from which to load the value later, if the row was listed without its value;
+    /// otherwise null.
     private final @Nullable KeyspaceView source;
 
     private @Nullable K key;
@@ -56,12 +58,12 @@ public final class Row<K, V> {
         return pair.modRevision();
     }
 
-    /// Returns the number of puts since the creation, from 1.
+    /// Returns how many times the row has been written since it was created; 1 for a new row.
     public long version() {
         return pair.version();
     }
 
-    /// Returns the lease that the row is attached to, or 0.
+    /// Returns the id of the lease that the row is attached to, or 0 for none.
     public long lease() {
         return pair.lease();
     }

@@ -19,44 +19,46 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a [Table] in one range of keys. Immutable.
+/// A range of the rows of a [Table]. A slice only describes the range; each method that reads gets
+/// the state as an argument. Immutable.
 ///
-/// The methods that narrow a slice take the first parts of a key, counted from its beginning as for
-/// [Table#where]. A whole key is such a part, too.
+/// The methods that narrow a slice take the leading parts of a key, as [Table#where] does. Always
+/// pass the parts from the first one on, even if the slice is already narrowed by them. A whole key
+/// works too.
 ///
-/// @param range for watches
+/// @param range the range of stored keys, which is also what to watch for changes of this slice
 public record Slice<K, V>(Table<K, V> table, KeyRange range) {
-    /// Leaves out the rows before those with these parts.
+    /// Returns the part of this slice that starts at the rows with these key parts (inclusive).
     public Slice<K, V> from(Object... parts) {
         return beginAt(table.prefix(parts));
     }
 
-    /// Leaves out the rows up to and with these parts.
+    /// Returns the part of this slice that comes after all rows with these key parts.
     public Slice<K, V> after(Object... parts) {
         return beyond(table.where(parts));
     }
 
-    /// Leaves out the rows up to the end of another slice.
+    /// Returns the part of this slice that comes after the end of another slice.
     public Slice<K, V> beyond(Slice<K, V> other) {
         Bytes next = other.range.to();
         return next == null ? endAt(range.from()) : beginAt(next);
     }
 
-    /// Leaves out the rows from those with these parts on.
+    /// Returns the part of this slice that comes before the rows with these key parts.
     public Slice<K, V> before(Object... parts) {
         return endAt(table.prefix(parts));
     }
 
-    /// Leaves out the rows after those with these parts.
+    /// Returns the part of this slice that ends with the rows with these key parts (inclusive).
     public Slice<K, V> through(Object... parts) {
         Bytes next = KeyRange.prefix(table.prefix(parts)).to();
         return next == null ? this : endAt(next);
     }
 
-    /// Leaves out the rows of earlier pages.
+    /// Returns the part of this slice that follows the pages which a client has already read.
     ///
-    /// @param token from [Page#token]; empty for the first page
-    /// @throws IllegalArgumentException if it is not a token of this table
+    /// @param token the [Page#token] of the previous page; empty for the first page
+    /// @throws IllegalArgumentException if the token does not belong to this table
     public Slice<K, V> afterToken(KeyspaceView keys, String token) {
         try {
             return token.isEmpty() ? this : after(table.keyOf(PageTokens.keyOf(token, keys.secret())));
@@ -75,7 +77,7 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
         return isWider ? this : new Slice<>(table, new KeyRange(range.from(), to));
     }
 
-    /// Costs little, however many rows there are.
+    /// Returns the number of rows. This is cheap, however many rows there are.
     public int count(KeyspaceView keys) {
         return range.isEmpty() ? 0 : keys.count(range);
     }
@@ -84,7 +86,7 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
         return count(keys) == 0;
     }
 
-    /// Returns the first rows, with their values.
+    /// Returns the first `limit` rows, with their values loaded.
     public List<Row<K, V>> rows(KeyspaceView keys, int limit) {
         return range.isEmpty()
                 ? List.of()
@@ -95,39 +97,43 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
         return map(rows(keys, limit), Row::value);
     }
 
-    /// Returns the first keys. Reads nothing from the disk.
+    /// Returns the keys of the first `limit` rows. This reads nothing from the disk.
     public List<K> keys(KeyspaceView keys, int limit) {
         return map(pairs(keys, limit), pair -> table.keyOf(pair.key()));
     }
 
-    /// Returns the first row, whose value is loaded when it is needed; null if there is none.
+    /// Returns the first row, or null if the slice is empty. The row's value is loaded on first
+    /// access.
     public @Nullable Row<K, V> first(KeyspaceView keys) {
         List<KeyValue> pairs = pairs(keys, 1);
         return pairs.isEmpty() ? null : lazy(keys, pairs.getFirst());
     }
 
-    /// Returns all rows as a stream that reads only as far as it is consumed. A value is loaded when it is
-    /// needed, which must be before its row is changed or deleted.
+    /// Returns all rows as a lazy stream, which reads only as far as it is consumed. A row's value
+    /// is loaded on first access, so read the value before you change or delete the row.
     public Stream<Row<K, V>> scan(KeyspaceView keys) {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(iterator(keys), Spliterator.ORDERED), false);
     }
 
-    /// Deletes the first rows, and returns how many.
+    /// Deletes the first `limit` rows, and returns how many were deleted.
     public int delete(Workspace keys, int limit) {
         List<K> found = keys(keys, limit);
         found.forEach(key -> table.delete(keys, key));
         return found.size();
     }
 
-    /// Returns the first rows that a caller may read.
+    /// Returns a page with the first `limit` rows that the caller may read.
     public Page<K, V> page(KeyspaceView keys, int limit, Predicate<Row<K, V>> mayRead) {
         return page(keys, limit, mayRead, _ -> true);
     }
 
-    /// Returns the first rows that a caller may read and that match a filter. The token tells nothing about
-    /// the rows that the caller may not read.
+    /// Returns a page with the first rows that the caller may read and that match a filter. The
+    /// page's token reveals nothing about rows that the caller may not read.
     ///
-    /// @param limit at least 1. A page can have fewer rows, even none, although more follow
+    /// One call examines a limited number of rows. So a page can have fewer than `limit` rows, or
+    /// none, although more follow.
+    ///
+    /// @param limit the maximum number of rows; at least 1
     public Page<K, V> page(KeyspaceView keys, int limit, Predicate<Row<K, V>> mayRead, Predicate<Row<K, V>> matches) {
         var rows = new ArrayList<Row<K, V>>();
         Row<K, V> lastReadable = null;
@@ -150,7 +156,8 @@ public record Slice<K, V>(Table<K, V> table, KeyRange range) {
         return new Page<>(rows, "");
     }
 
-    /// Most lists here have one element or none, for which a stream costs more than the read.
+    /// Maps a list without a stream. Most lists here have at most one element, and for those a
+    /// stream would cost more than the read itself.
     private static <T, R> List<R> map(List<T> elements, Function<T, R> function) {
         var results = new ArrayList<R>(elements.size());
         for (T each : elements) {

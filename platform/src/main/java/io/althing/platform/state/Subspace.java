@@ -18,36 +18,40 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A part of a keyspace that works like a keyspace of its own, so that the tables of another state
-/// machine can be stored once for each key of [Table#ofSubspaces]. It has no leases. Immutable.
+/// A part of a keyspace that behaves like a separate keyspace. It lets a feature store several
+/// independent copies of another state machine's tables: one for each key of a table from
+/// [Table#ofSubspaces]. Rows in a subspace cannot have leases. Immutable.
 public final class Subspace {
     private final Bytes prefix;
 
-    /// Stands for the rows of all subspaces of a table, which only their own tables can decode.
+    /// The placeholder value type of a table of subspaces. That table cannot decode its rows; only
+    /// the tables inside a subspace can.
     public record Rows() {}
 
     public <K> Subspace(Table<K, Rows> table, K key) {
         this.prefix = table.bytesOf(key);
     }
 
-    /// Returns the state of this subspace.
+    /// Returns a view that reads only this subspace of `keys`.
     public KeyspaceView in(KeyspaceView keys) {
         return new View(keys);
     }
 
-    /// Returns what changes this subspace.
+    /// Returns a workspace that reads and changes only this subspace of `keys`.
     public Workspace in(Workspace keys) {
         return new Changes(keys);
     }
 
-    /// Returns the range to watch in the whole keyspace for a range of this subspace.
+    /// Converts a range inside this subspace to the range in the whole keyspace, for example to
+    /// watch it.
     public KeyRange outer(KeyRange range) {
         Bytes to = range.to();
         return new KeyRange(
                 outer(range.from()), to == null ? KeyRange.prefix(prefix).to() : outer(to));
     }
 
-    /// Returns an event of such a watch as the tables in this subspace read it.
+    /// Converts an event from a watch of an [#outer(KeyRange)] range, so that the tables in this
+    /// subspace can decode it.
     public KeyEvent inner(KeyEvent event) {
         KeyValue previous = event.previous();
         return new KeyEvent(event.isDelete(), inner(event.pair()), previous == null ? null : inner(previous));

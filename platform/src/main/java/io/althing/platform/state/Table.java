@@ -17,12 +17,15 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Rows of one kind in the keyspace of a [TypedStateMachine], ordered by key. A table is a constant
-/// that describes the rows; each method gets the state to read or to change.
+/// A typed table in the keyspace of a [TypedStateMachine], with its rows sorted by key. Declare
+/// each table as a constant. The object holds no rows itself: each method gets the state to read or
+/// to change as its argument `keys`.
 ///
-/// [KeyCodec] lists the types of keys, and [ValueCodec] those of values.
+/// [KeyCodec] lists the supported types of keys, and [ValueCodec] those of values.
 public final class Table<K, V> {
-    /// @param keysOf returns the keys that a row has in the index
+    /// An index of this table.
+    ///
+    /// @param keysOf returns the keys under which a row appears in the index
     private record Index<K, V, I>(Table<I, Empty> table, BiFunction<K, V, List<I>> keysOf) {
         List<Bytes> entries(K key, @Nullable V value) {
             return value == null
@@ -38,7 +41,8 @@ public final class Table<K, V> {
     private final ValueCodec<V> valueCodec;
     private final List<Index<K, V, ?>> indexes;
 
-    /// Set when a state machine is created with this table.
+    /// Whether a state machine has been created with this table. [#put] refuses to write to other
+    /// tables.
     volatile boolean isListed;
 
     private Table(
@@ -51,8 +55,11 @@ public final class Table<K, V> {
         this.indexes = List.copyOf(indexes);
     }
 
-    /// @param number 1 to 255, unique in its state machine. It is stored, so it never changes
-    /// @param name for the schema and for errors
+    /// Declares a table.
+    ///
+    /// @param number the table's number, from 1 to 255 and unique in its state machine. It is part
+    ///     of every stored key, so never change it
+    /// @param name the name in the schema and in error messages
     public static <K, V> Table<K, V> of(int number, String name, Class<K> key, Class<V> value) {
         if (number < 1 || number > 255) {
             throw new IllegalArgumentException("table " + name + " needs a number from 1 to 255, not " + number);
@@ -61,67 +68,75 @@ public final class Table<K, V> {
                 number, name, FeatureLevel.FIRST, new KeyCodec<>(number, key), new ValueCodec<>(value), List.of());
     }
 
-    /// Returns a table without values.
+    /// Declares a table that has only keys, such as an index or a table of timers.
     public static <K> Table<K, Empty> ofKeys(int number, String name, Class<K> key) {
         return of(number, name, key, Empty.class);
     }
 
-    /// Returns a table that has a [Subspace] for each key. Its state machine checks their invariants.
+    /// Declares a table that has a [Subspace] for each key. The generic checks of invariants skip
+    /// its rows, so the state machine must check them itself.
     public static <K> Table<K, Subspace.Rows> ofSubspaces(int number, String name, Class<K> key) {
         return of(number, name, key, Subspace.Rows.class);
     }
 
-    /// Returns this table as one that a later feature level has added.
+    /// Returns a copy of this table that is marked as added in a later feature level. It can be
+    /// written only once the cluster has that level.
     public Table<K, V> since(int level) {
         return new Table<>(number, name, level, keyCodec, valueCodec, indexes);
     }
 
-    /// Returns this table with an index, which [#put] and [#delete] keep up to date. Entries are attached
-    /// to the lease of their row. Several tables may share an index. An index cannot be added to a table
-    /// that has rows.
+    /// Returns a copy of this table with an index, which [#put] and [#delete] keep up to date.
+    /// Index entries are attached to the lease of their row. Several tables may share an index. An
+    /// index cannot be added later to a table that already has rows.
     ///
-    /// @param keysOf returns the keys of a row in the index, which no other row may have; none to leave
-    ///     the row out
+    /// @param keysOf returns the index keys for a row. No other row may have the same index key. An
+    ///     empty list leaves the row out of the index
     public <I> Table<K, V> indexedBy(Table<I, Empty> index, BiFunction<K, V, List<I>> keysOf) {
         var all = new ArrayList<>(indexes);
         all.add(new Index<>(index, keysOf));
         return new Table<>(number, name, since, keyCodec, valueCodec, all);
     }
 
+    /// Returns the value of a row, or null if there is no such row.
     public @Nullable V get(KeyspaceView keys, K key) {
         KeyValue pair = keys.get(bytesOf(key));
         return pair == null ? null : valueOf(pair.value(), keys.budget());
     }
 
-    /// Returns the value with its revisions and its lease; null if there is no such row.
+    /// Returns a row with its value, revisions and lease, or null if there is no such row.
     public @Nullable Row<K, V> row(KeyspaceView keys, K key) {
         KeyValue pair = keys.get(bytesOf(key));
         return pair == null ? null : new Row<>(this, pair, keys.budget(), null);
     }
 
-    /// Returns a row as a put at an earlier revision has left it: see [KeyspaceView#version].
+    /// Returns an earlier version of a row, as it was written at `modRevision`; see
+    /// [KeyspaceView#version].
     public @Nullable Row<K, V> version(KeyspaceView keys, K key, long modRevision) {
         KeyValue pair = keys.version(bytesOf(key), modRevision);
         return pair == null ? null : new Row<>(this, pair, keys.budget(), null);
     }
 
-    /// Reads nothing from the disk.
+    /// Returns whether a row exists. This reads nothing from the disk.
     public boolean contains(KeyspaceView keys, K key) {
         return keys.count(KeyRange.single(bytesOf(key))) > 0;
     }
 
-    /// Puts a key into a table without values.
+    /// Adds a key to a table that has only keys; see [#ofKeys].
     public void add(Workspace keys, K key) {
         put(keys, key, valueOf(Bytes.EMPTY, keys.budget()));
     }
 
+    /// Creates or replaces a row that has no lease, and updates the indexes.
     public void put(Workspace keys, K key, V value) {
         put(keys, key, value, 0);
     }
 
-    /// @param lease must exist; the row is deleted when it ends. 0 for none
-    /// @throws IllegalStateException if the row uses what the cluster's feature level does not have yet.
-    ///     Members of an earlier build would store other bytes. Also if no state machine lists this table
+    /// Creates or replaces a row, and updates the indexes.
+    ///
+    /// @param lease the id of an existing lease, at whose end the row is deleted; 0 for none
+    /// @throws IllegalStateException if no state machine lists this table, or if the row needs a
+    ///     higher feature level than the cluster has. Members of an earlier build would store
+    ///     different bytes for such a row
     public void put(Workspace keys, K key, V value, long lease) {
         Encoded encodedKey = keyCodec.encode(key);
         Encoded encodedValue = valueCodec.encode(value);
@@ -160,16 +175,19 @@ public final class Table<K, V> {
         }
     }
 
+    /// Returns the slice of all rows.
     public Slice<K, V> all() {
         return where();
     }
 
-    /// Returns the rows whose keys begin with these parts: see [KeyCodec#prefix].
+    /// Returns the slice of the rows whose keys begin with these parts; see [KeyCodec#prefix]. For
+    /// example, with keys `(topic, offset)`, `where("orders")` selects all rows of that topic.
     public Slice<K, V> where(Object... parts) {
         return new Slice<>(this, KeyRange.prefix(prefix(parts)));
     }
 
-    /// Like [#where], but the last part is only the beginning of a text or of bytes.
+    /// Works like [#where], but the last part is only a prefix of a `String` or [Bytes] part of the
+    /// key.
     public Slice<K, V> startingWith(Object... parts) {
         return new Slice<>(this, KeyRange.prefix(keyCodec.prefix(parts, true)));
     }
@@ -179,12 +197,13 @@ public final class Table<K, V> {
         return keys.leaseKeys(lease).stream().filter(this::has).map(this::keyOf).toList();
     }
 
-    /// Returns whether a key of the keyspace, such as that of an event, belongs to this table.
+    /// Returns whether a stored key, such as that of an event, belongs to this table.
     public boolean has(Bytes key) {
         return !key.isEmpty() && Byte.toUnsignedInt(key.array()[0]) == number;
     }
 
-    /// Returns the row of a pair of this table, such as that of an event. A deletion has no value.
+    /// Wraps a stored key and value of this table, such as those of an event, as a row. The row of
+    /// a deletion has no value.
     public Row<K, V> rowOf(KeyValue pair) {
         return new Row<>(this, pair, WorkBudget.NONE, null);
     }
@@ -201,7 +220,7 @@ public final class Table<K, V> {
         try {
             return valueCodec.decode(value, budget);
         } catch (IllegalArgumentException e) {
-            // No client has caused this.
+            // Do not let this pass as an IllegalArgumentException, which would blame the client's request.
             throw new IllegalStateException("a row of " + name + " cannot be read: " + e.getMessage(), e);
         }
     }
@@ -228,7 +247,10 @@ public final class Table<K, V> {
                 indexes.stream().map(index -> index.table.number).toList());
     }
 
-    /// @throws IllegalStateException if a row is not stored as this build would store it, or an index differs
+    /// Checks that each row survives decoding and encoding unchanged, and that the indexes match
+    /// the rows.
+    ///
+    /// @throws IllegalStateException if a check fails
     void check(KeyspaceView keys, List<Table<?, ?>> tables) {
         if (valueCodec.type() == Subspace.Rows.class) {
             return;

@@ -4,21 +4,24 @@ import io.althing.store.module.KeyspaceView;
 import io.althing.store.module.Workspace;
 import java.util.function.Consumer;
 
-/// The key in a table of timers: a record whose first part is [#dueMillis], and whose other parts say
-/// what is due. A controller sends an operation when the first timer is due, and that operation calls
-/// [#runDue].
+/// The key type of a table of timers. Implement it with a record whose first component is
+/// `dueMillis`, so that the table is sorted by time. The other components identify what is due.
+///
+/// When the earliest timer is due, a controller from `ControllerSpec.whenDue` proposes an
+/// operation. Applying that operation calls [#runDue].
 public interface Timer {
-    /// Returns the cluster's time at which this is due, since 1970.
+    /// Returns when this timer is due by the cluster's time, in milliseconds since 1970.
     long dueMillis();
 
-    /// Returns when the first timer is due; [Long#MAX_VALUE] if there is none.
+    /// Returns when the earliest timer is due, or [Long#MAX_VALUE] if there are no timers.
     static long nextMillis(Table<? extends Timer, ?> timers, KeyspaceView keys) {
         var first = timers.all().first(keys);
         return first == null ? Long.MAX_VALUE : first.key().dueMillis();
     }
 
-    /// Deletes and runs the first timers that are due at the time of this operation: at least one, and no
-    /// further one once the budget is spent. The controller sends the operation again for the others.
+    /// Deletes up to `limit` timers that are due at the time of the current operation, and runs
+    /// `task` for each. It stops early once the operation's work budget is spent, but always
+    /// handles at least one due timer. The controller proposes the operation again for the rest.
     static <T extends Timer> void runDue(Table<T, ?> timers, Workspace keys, int limit, Consumer<T> task) {
         for (T timer : timers.all().through(keys.timeMillis()).keys(keys, limit)) {
             timers.delete(keys, timer);

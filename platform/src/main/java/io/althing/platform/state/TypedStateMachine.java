@@ -17,15 +17,18 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A state machine whose state is [Table]s and whose requests are records. Their bytes are derived
-/// from their types: see [ValueCodec].
+/// The base class for the state machine of a feature. Its state consists of [Table]s, and its
+/// operations are records. Both are serialized automatically: see [ValueCodec].
 ///
-/// All members apply the same operations in the same order, so the methods may use only their
-/// arguments: no clock, no random numbers, no I/O, no fields that change.
+/// All members apply the same operations in the same order, and must reach the same state. So the
+/// methods of a subclass must be deterministic and depend only on their arguments: no clock, no
+/// random numbers, no I/O and no mutable fields.
 ///
-/// @param <O> the operations: a sealed interface of records, or a record that holds several of them
+/// @param <O> the type of the operations: a sealed interface of records, or a record that holds
+///     several of them
 public abstract class TypedStateMachine<O> implements StateMachineModule {
-    /// The permission for operations that only controllers send: to write every key.
+    /// The permission to return from [#permissionsOf] for an operation that only controllers send.
+    /// It requires write access to every key.
     protected static final List<RangePermission> ONLY_CONTROLLERS =
             List.of(new RangePermission(RangePermission.Access.WRITE, new KeyRange(Bytes.EMPTY, null)));
 
@@ -35,8 +38,8 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
     private final List<Table<?, ?>> tables;
     private volatile boolean isSchemaChecked;
 
-    /// @param number see [StateMachineModule#number]
-    /// @param tables all tables; their indexes are found by themselves
+    /// @param number the state machine's number; see [StateMachineModule#number]
+    /// @param tables all tables of the state machine; their indexes are added automatically
     protected TypedStateMachine(int number, String name, Class<O> operations, List<Table<?, ?>> tables) {
         this.number = number;
         this.name = name;
@@ -56,65 +59,72 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
         this.tables.forEach(table -> table.isListed = true);
     }
 
-    /// Applies an operation. If this throws a [RefusalException] or returns a refusal, the changes are
-    /// taken back.
+    /// Applies an operation to the state, and returns its response. If this method throws a
+    /// [RefusalException] or returns a refusal, its changes are rolled back.
     protected abstract ModuleResponse execute(O operation, Workspace keys);
 
-    /// Returns what a caller must be allowed to do for an operation, while authentication is on.
+    /// Returns the permissions that a caller needs for an operation while authentication is on.
     ///
     /// @param keys the state before the operation
     protected abstract List<RangePermission> permissionsOf(O operation, KeyspaceView keys);
 
-    /// Returns whether controllers send this operation, so that it must not be refused for its budget: see
-    /// [StateMachineModule#isOfController]. By default these are the operations that only they may send.
+    /// Returns whether controllers send this operation, in which case it must not be refused for
+    /// exceeding its work budget; see [StateMachineModule#isOfController]. By default this is true
+    /// for the operations that need [#ONLY_CONTROLLERS].
     protected boolean isOfController(O operation, KeyspaceView keys) {
         return permissionsOf(operation, keys).containsAll(ONLY_CONTROLLERS);
     }
 
-    /// Returns whether the operation is refused while the store is full. One that frees space must not be.
+    /// Returns whether the operation needs space, and so is refused while the store is full. Return
+    /// false for an operation that frees space.
     protected boolean takesSpace(O operation) {
         return true;
     }
 
-    /// Returns how urgent an operation is on its way into the log. Choose [WorkClass#LIVENESS] only for
-    /// operations that are cheap to apply.
+    /// Returns the priority with which an operation is admitted to the log. Choose
+    /// [WorkClass#LIVENESS] only for operations that are cheap to apply.
     protected WorkClass workClassOf(O operation) {
         return WorkClass.ORDINARY;
     }
 
-    /// Describes an operation for the audit log; returns null to leave it out.
+    /// Returns the audit log's record for an operation, or null to record nothing. It is called
+    /// only if the caller has an origin, which it gets in a method that is declared as audited.
     protected @Nullable AuditAction auditOf(O operation) {
         return null;
     }
 
-    /// Checks what must hold between the rows of every state. Tests and the simulator call it.
+    /// Checks the feature's own invariants between rows. Tests and the simulator call this method.
     ///
-    /// @throws IllegalStateException that names what does not hold
+    /// @throws IllegalStateException if an invariant is broken; the message should name it
     protected void check(KeyspaceView keys) {}
 
-    /// Returns the command of an operation, such as for a [Command.Batch].
+    /// Validates and encodes an operation as a command without a caller, for example for a
+    /// [Command.Batch].
     ///
-    /// @throws IllegalArgumentException if a [io.althing.platform.encoding.Validated] record in it is not valid
+    /// @throws IllegalArgumentException if a [io.althing.platform.encoding.Validated] record in the
+    ///     operation is not valid
     public final Command.ModuleRequest command(O operation) {
         if (!isSchemaChecked) {
-            // A table that cannot be stored must fail here, and not when the log is applied.
+            // Build the schema once, so that a table with an unsupported type fails here and not when the log is
+            // applied.
             schema();
             isSchemaChecked = true;
         }
         return new Command.ModuleRequest(number, List.of(), takesSpace(operation), operations.encodeRequest(operation));
     }
 
-    /// Returns the command of an operation for a caller, whose permissions the store checks.
+    /// Validates and encodes an operation as a command on behalf of a caller. The store checks the
+    /// caller's permissions.
     public final Command command(Caller caller, O operation) {
         return command(operation).onBehalfOf(caller, caller.origin() == null ? null : auditOf(operation));
     }
 
-    /// Returns the operation that a command carries.
+    /// Decodes the operation in a command.
     public final O operationOf(Command.ModuleRequest request) {
         return operations.decodeRequest(request.request());
     }
 
-    /// Returns the description of all that is stored.
+    /// Returns the schema, which describes the stored format of all tables and operations.
     public final Schema schema() {
         var schema = new Schema(number, name, operations);
         tables.forEach(table -> table.describe(schema));
@@ -140,7 +150,7 @@ public abstract class TypedStateMachine<O> implements StateMachineModule {
         try {
             return workClassOf(operationOf(request));
         } catch (IllegalArgumentException _) {
-            // Applying the request reports that it is not an operation.
+            // The request cannot be decoded. That is reported when it is applied.
             return WorkClass.ORDINARY;
         }
     }

@@ -6,7 +6,8 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 
-/// Counts the bytes of a connection in both directions. It belongs in front of the protocol's codecs.
+/// A Netty handler that charges a connection's bytes, in both directions, to its [ClientMeter]. Put
+/// it in front of the protocol's codecs.
 public final class ByteCounter extends ChannelDuplexHandler {
     private final ClientMeter meter;
 

@@ -15,14 +15,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Charges one connection, or one request on it, to a user, and says how long the client has to wait.
-/// The server counts the bytes, and authentication calls [#admit]. Any thread; its lock guards the fields
-/// that change.
+/// Charges one connection, or one request on it, to a user's limits, and computes how long the
+/// client must wait. The server counts the bytes, and the authentication code calls [#admit].
+/// Thread-safe.
 ///
-/// A request above a rate is executed and its response is delayed, as Kafka does: that slows a client
-/// that waits for its responses, and needs no queue. A request that would wait too long is refused. The
-/// requests of a connection or a stream are never refused for a rate: the next one waits for
-/// [#pauseNanos].
+/// A request that exceeds a rate limit is executed, but its response is delayed, as in Kafka. That
+/// slows down a client that waits for its responses, and needs no queue. If the delay would be too
+/// long, the request is refused instead.
+///
+/// The meter of a whole connection or stream never refuses a request for a rate. Instead, the
+/// protocol waits for [#pauseNanos] before it reads the next request.
 public final class ClientMeter implements AutoCloseable {
     @Limit(of = "delay of a response to a user above a rate", unit = MILLISECONDS, beyond = "the request is refused")
     private static final long DELAY_MILLIS_MAX = 1_000;
@@ -35,14 +37,14 @@ public final class ClientMeter implements AutoCloseable {
             beyond = "the request is refused")
     private static final long BLOCKING_DELAY_MILLIS_MAX = 10_000;
 
-    /// Counts nothing: for clients of a server without users.
+    /// A meter that counts nothing and never delays, for clients to which no limits apply.
     public static final ClientMeter NONE = new ClientMeter(null, null, true);
 
     private final @Nullable UserMeters all;
     private final ClientMeter connection;
     private final boolean isStream;
 
-    /// Of a connection: the users for which it counts.
+    /// For the meter of a connection: the users towards whose limit of connections it counts.
     @GuardedBy("this")
     private List<UserMeter> users = List.of();
 
@@ -56,7 +58,8 @@ public final class ClientMeter implements AutoCloseable {
     private volatile boolean isRenewal;
     private volatile long delayNanosMax = DELAY_NANOS_MAX;
 
-    /// Bytes from before the user was known.
+    /// The bytes that were transferred before the user was known. They are charged at the next
+    /// admission.
     @GuardedBy("this")
     private long unchargedBytes;
 
@@ -65,35 +68,40 @@ public final class ClientMeter implements AutoCloseable {
     @GuardedBy("this")
     private long pausedUntilNanos;
 
-    /// @param connection null if this is one
+    /// @param connection the meter of the connection that this request belongs to; null if this is
+    ///     the meter of a connection
     ClientMeter(@Nullable UserMeters all, @Nullable ClientMeter connection, boolean isStream) {
         this.all = all;
         this.connection = connection == null ? this : connection;
         this.isStream = isStream;
     }
 
-    /// Returns the meter for one request on this connection.
+    /// Creates the meter for one request on this connection.
     public ClientMeter request() {
         return all == null ? NONE : new ClientMeter(all, connection, false);
     }
 
-    /// Declares, before [#admit], that this request only keeps a lease, a session or a check alive, or
-    /// releases what it holds. The user's other requests, bytes and connections then do not delay it.
+    /// Marks this request as one that only keeps a lease, a session or a check alive, or releases
+    /// what it holds. The user's other requests, bytes and connections then do not delay it. Call
+    /// this before [#admit].
     public void markRenewal() {
         isRenewal = true;
     }
 
-    /// Declares, before [#admit], that the client can wait for this response. It is then delayed for
-    /// longer before it is refused, so it gets its turn while the user's other requests are refused.
+    /// Marks this request as one whose client can wait for the response. It is then delayed for up
+    /// to 10 s, instead of 1 s, before it is refused. So it still gets its turn while the user's
+    /// other requests are refused. Call this before [#admit].
     public void markBlocking() {
         if (!isStream) {
             delayNanosMax = TimeUnit.MILLISECONDS.toNanos(BLOCKING_DELAY_MILLIS_MAX);
         }
     }
 
-    /// Charges a request to its caller. The meter of one request does so only once.
+    /// Charges a request to its caller. The meter of a single request charges only at the first
+    /// call.
     ///
-    /// @throws RequestException `RESOURCE_EXHAUSTED` with the name of the limit that refuses it
+    /// @throws RequestException `RESOURCE_EXHAUSTED` if a limit refuses the request; the message
+    ///     names the limit
     public void admit(Caller caller) {
         UserMeter found = all == null || user != null && !isStream ? null : all.of(caller);
         if (found != null) {
@@ -139,7 +147,7 @@ public final class ClientMeter implements AutoCloseable {
         unchargedBytes = 0;
     }
 
-    /// Counts bytes that were received or are sent.
+    /// Charges bytes that were received or sent.
     public void transferred(long bytes) {
         if (all == null) {
             return;
@@ -147,7 +155,8 @@ public final class ClientMeter implements AutoCloseable {
         synchronized (this) {
             UserMeter known = user;
             if (known != null) {
-                // Pings that arrive during a pause must not prolong it. The next request waits for them.
+                // Bytes that arrive during a pause, such as pings, must not prolong it. They delay the next request
+                // instead.
                 charge(known, known.limits(), bytes, !isStream || wholePauseNanos() == 0);
             } else if (all.auth.get().isEnabled()) {
                 unchargedBytes += bytes;
@@ -165,8 +174,8 @@ public final class ClientMeter implements AutoCloseable {
         }
     }
 
-    /// The client waits for the debt of this moment and not for the user's later one, which other clients
-    /// of the user could keep up forever.
+    /// Starts or extends a pause for the user's current debt. The client does not wait for later
+    /// debt, because the user's other clients could keep adding to that for ever.
     @GuardedBy("this")
     private void pause(UserMeter of, UserLimit limit, long debtNanos, long nowNanos) {
         if (debtNanos > 0 && (!isPaused || nowNanos + debtNanos - pausedUntilNanos > 0)) {
@@ -176,14 +185,17 @@ public final class ClientMeter implements AutoCloseable {
         }
     }
 
-    /// Returns how long to wait before the response, or before the next request of a stream; 0 not to
-    /// wait. Without [#markBlocking] it is at most a second, so that a raised limit takes effect: a stream
-    /// then asks again.
+    /// Returns how long to wait before sending the response, or before reading the next request of
+    /// a stream; 0 for no wait.
+    ///
+    /// Without [#markBlocking], the result is at most one second. A stream then calls this method
+    /// again, so that a raised limit takes effect quickly.
     public long pauseNanos() {
         return Math.min(wholePauseNanos(), delayNanosMax);
     }
 
-    /// As [#pauseNanos], for a request that waits by itself and does not ask again.
+    /// Returns the whole remaining pause, without the cap of [#pauseNanos]. Use it for a request
+    /// that waits once and does not ask again.
     public long wholePauseNanos() {
         UserMeter known = user;
         if (!isPaused || known == null) {
@@ -199,7 +211,8 @@ public final class ClientMeter implements AutoCloseable {
         }
     }
 
-    /// Returns how many requests a connection may execute together before it asks for [#pauseNanos].
+    /// Returns how many requests a connection may execute in one batch before it must check
+    /// [#pauseNanos]. That is a tenth of the user's requests per second.
     public long batchMax() {
         UserMeter known = user;
         return known == null ? Long.MAX_VALUE : Math.ceilDiv(known.limits().get(UserLimit.REQUESTS_PER_SECOND), 10);
@@ -215,7 +228,8 @@ public final class ClientMeter implements AutoCloseable {
         return Objects.requireNonNull(all).nanoTime();
     }
 
-    /// Returns a name by which [UserMeters#forwarded] finds this connection until it is closed.
+    /// Returns an id under which a gateway's in-process calls find this connection's meter in
+    /// [UserMeters#forwarded]. The id is valid until the meter is closed.
     synchronized String forwardedId() {
         if (id == null && all != null && !isClosed) {
             id = UUID.randomUUID().toString();
@@ -224,7 +238,8 @@ public final class ClientMeter implements AutoCloseable {
         return id == null ? "" : id;
     }
 
-    /// Counts the end of this connection.
+    /// Records that the connection has closed, so that it no longer counts towards its users'
+    /// limits.
     @Override
     public synchronized void close() {
         isClosed = true;

@@ -22,20 +22,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// A gRPC call whose messages are counted. While its meter pauses, a single response is held back, a
-/// stream of responses is not ready, and a stream of requests is not read.
+/// Wraps a gRPC call to charge its messages to a [ClientMeter], and to slow it down. While the
+/// meter demands a pause:
+///
+/// - a single response is delayed;
+/// - a stream of responses reports that it is not ready;
+/// - a stream of requests is not read.
 final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final ClientMeter meter;
     private final ScheduledExecutorService timers;
     private final MethodDescriptor<Q, A> method;
     private final AtomicBoolean isWakeUpSet = new AtomicBoolean();
 
-    /// Tells the service that the call is ready. gRPC does so itself after the start of the call.
+    /// Notifies the service that the call is ready again after a pause. Until the listener exists
+    /// it does nothing, because gRPC sends the first notification itself.
     private volatile Runnable wakeUp = () -> {};
 
     private volatile boolean isOver;
 
-    /// Used by the one thread at a time that sends.
+    /// The response that is being delayed. Only the sending thread uses this field.
     private @Nullable A heldResponse;
 
     MeteredCall(ServerCall<Q, A> call, ClientMeter meter, ScheduledExecutorService timers) {
@@ -97,7 +102,7 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         try {
             Background.schedule(timers, task, nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
-            // The member stops.
+            // The member is shutting down, so run the task at once.
             isOver = true;
             task.run();
         }
@@ -117,8 +122,9 @@ final class MeteredCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         };
     }
 
-    /// A timer calls the service too, so its callbacks are put in order. A lock could deadlock with those
-    /// that services hold while they send.
+    /// Delivers the callbacks of a stream to the service one at a time, because a timer thread
+    /// calls the service too. It avoids a lock, which could deadlock with the locks that services
+    /// hold while they send.
     private final class StreamListener extends Listener<Q> {
         private final Listener<Q> service;
         private final SynchronizationContext inOrder = new SynchronizationContext((_, failure) -> fail(failure));

@@ -3,12 +3,13 @@ package io.althing.platform.usage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.althing.store.auth.UserLimits;
 
-/// A rate with a burst of one second. It can go into debt, because the size of a response is known only
-/// afterwards. Any thread; its lock guards its fields.
+/// A token bucket that allows a burst of one second's tokens. It can go into debt, because the size
+/// of a response is known only after the request was admitted. Thread-safe.
 final class TokenBucket {
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /// A longer debt would overflow a deadline.
+    /// The upper bound for a reported debt. A longer one would overflow when it is added to the
+    /// current time.
     private static final double DEBT_NANOS_MAX = 1e18;
 
     @GuardedBy("this")
@@ -20,9 +21,11 @@ final class TokenBucket {
     @GuardedBy("this")
     private long filledNanos;
 
-    /// Takes tokens, and returns in how many nanoseconds the debt is paid; 0 if there is none.
+    /// Takes tokens, even if there are too few. Returns the nanoseconds until the debt is paid off,
+    /// or 0 if there is no debt.
     ///
-    /// @param rate tokens a second; a new rate begins with a full bucket
+    /// @param count the number of tokens; a negative number returns tokens
+    /// @param rate the tokens per second; when the rate changes, the bucket starts full
     long take(long count, long rate, long nowNanos) {
         return rate == UserLimits.UNLIMITED ? 0 : takeLimited(count, rate, nowNanos);
     }

@@ -18,13 +18,13 @@ import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/// Gives each gRPC call a [ClientMeter], counts the call's bytes, and slows it. The server puts it in
-/// front of all services of all protocols.
+/// Gives each gRPC call a [ClientMeter], counts the call's bytes, and slows the call down if its
+/// user exceeds a limit. The server installs it in front of all services of all protocols.
 public final class UsageInterceptor implements ServerInterceptor {
     private static final Context.Key<ClientMeter> METER = Context.keyWithDefault("althing-meter", ClientMeter.NONE);
     private static final Attributes.Key<ClientMeter> CONNECTION = Attributes.Key.create("althing-connection-meter");
 
-    /// With each call that a gateway makes within the process: the connection of its client.
+    /// The header with which an in-process gateway identifies the connection of its own client.
     private static final Metadata.Key<String> FORWARDED =
             Metadata.Key.of("althing-forwarded-connection", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -41,7 +41,7 @@ public final class UsageInterceptor implements ServerInterceptor {
         return METER.get();
     }
 
-    /// Returns what gives each connection of a gRPC server its meter.
+    /// Returns a transport filter that gives each connection of a gRPC server its own meter.
     public static ServerTransportFilter connections(UserMeters meters) {
         return new ServerTransportFilter() {
             @Override
@@ -64,12 +64,14 @@ public final class UsageInterceptor implements ServerInterceptor {
         return Objects.requireNonNullElse(connection.get(CONNECTION), ClientMeter.NONE);
     }
 
-    /// Runs a task whose calls through [#forwarding] count for a connection of HTTP/1.1.
+    /// Runs a task so that the gateway calls which it makes are charged to an HTTP/1.1 connection;
+    /// see [#forwarding].
     public static void forward(ClientMeter connection, Runnable task) {
         Context.current().withValue(METER, connection).run(task);
     }
 
-    /// Returns the interceptor for the channel of a gateway.
+    /// Returns the interceptor for a gateway's in-process channel. It passes on the connection that
+    /// [#forward] has set.
     public static ClientInterceptor forwarding() {
         return new ClientInterceptor() {
             @Override

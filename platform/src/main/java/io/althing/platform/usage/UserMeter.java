@@ -15,16 +15,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/// What one user uses at this member. Any thread.
+/// The counters and rate limiters of one user at this member. Thread-safe.
 final class UserMeter {
     @Limit(
             of = "renewals and releases a second of a user at a member, on top of its requests-per-second",
             beyond = "delayed, then refused")
     private static final long MORE_RENEWALS = 1_000;
 
-    /// Counts since the member started.
+    /// A snapshot of the user's counters since the member started.
     ///
-    /// @param delayed this and the next have each [UserLimit] that has slowed the user
+    /// @param delayed how often each limit has delayed the user
+    /// @param refused how often each limit has refused the user
     record Totals(
             long atNanos, long requests, long bytes, Map<UserLimit, Long> delayed, Map<UserLimit, Long> refused) {}
 
@@ -60,8 +61,8 @@ final class UserMeter {
         return auth.isEnabled() ? auth.permissions(name).limits() : UserLimits.NONE;
     }
 
-    /// Takes requests from the rate, and returns its debt in nanoseconds. Renewals have a rate of their
-    /// own, so that other requests cannot use it up.
+    /// Charges requests to the user's rate limit, and returns the resulting debt in nanoseconds.
+    /// Renewals have a separate bucket, so that other requests cannot starve them.
     long takeRequests(long count, boolean isRenewal, UserLimits limits, long nowNanos) {
         long rate = limits.get(UserLimit.REQUESTS_PER_SECOND);
         return isRenewal
@@ -70,14 +71,14 @@ final class UserMeter {
                 : requestRate.take(count, rate, nowNanos);
     }
 
-    /// Takes bytes from the rate, and returns its debt in nanoseconds.
+    /// Charges bytes to the user's rate limit, and returns the resulting debt in nanoseconds.
     long takeBytes(long count, UserLimits limits, long nowNanos) {
         return byteRate.take(count, limits.get(UserLimit.BYTES_PER_SECOND), nowNanos);
     }
 
     /// Counts one more connection or watch.
     ///
-    /// @throws RequestException if the user has as many as its limit allows
+    /// @throws RequestException if the user has reached the limit
     void open(AtomicLong count, UserLimit limit) {
         long max = limits().get(limit);
         if (count.incrementAndGet() > max) {
@@ -90,7 +91,8 @@ final class UserMeter {
         delayed.merge(limit, 1L, Long::sum);
     }
 
-    /// Counts a refusal and returns its error. The SDK repeats a request after etcd's text for a rate.
+    /// Counts a refusal, and returns its error. For a rate limit the message begins with etcd's
+    /// text, which makes the SDK retry the request.
     RequestException refuse(UserLimit limit, long max) {
         refused.merge(limit, 1L, Long::sum);
         boolean isRate = limit == UserLimit.REQUESTS_PER_SECOND || limit == UserLimit.BYTES_PER_SECOND;
@@ -102,7 +104,7 @@ final class UserMeter {
     }
 
     long storedBytes() {
-        // The timers of all features are leases of root, which is not charged.
+        // Report 0 for root, which is not charged. Its account holds the leases that features use as timers.
         return all.auth.get().permissions(name).isRoot() ? 0 : all.accounts.apply(account).storedBytes;
     }
 
@@ -112,13 +114,14 @@ final class UserMeter {
         return new Totals(all.nanoTime(), requests.sum(), bytes.sum(), Map.copyOf(delayed), refusals);
     }
 
-    /// On one thread at a time.
+    /// Takes a sample of the counters for [#recentUse]. Only one thread at a time may call this.
     void sample() {
         older = newer;
         newer = totals();
     }
 
-    /// Returns the use since the sample before the last.
+    /// Returns the usage of each limit. Rates and counts cover the time since the older of the last
+    /// two samples.
     List<LimitUse> recentUse() {
         Totals from = older;
         Totals to = totals();
@@ -140,7 +143,8 @@ final class UserMeter {
                 .toList();
     }
 
-    /// The store counts its refusals anew after a snapshot from another member.
+    /// Returns how much a counter has grown, but never less than 0. The store resets its count of
+    /// refusals when it installs a snapshot.
     private static long growth(Map<UserLimit, Long> from, Map<UserLimit, Long> to, UserLimit limit) {
         return Math.max(0, to.getOrDefault(limit, 0L) - from.getOrDefault(limit, 0L));
     }

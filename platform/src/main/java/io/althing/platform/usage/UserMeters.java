@@ -15,13 +15,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Counts what the users use at one member, and holds them to their limits. Nothing is counted while
-/// authentication is off. Any thread.
+/// Tracks what all users use at one member, and enforces their limits. Nothing is counted while
+/// authentication is off. Thread-safe.
 ///
-/// The server gives each connection and request a [ClientMeter]. What lasts longer than a request has a
-/// [WatchCounter].
+/// The server gives each connection and each request a [ClientMeter]. Watches and subscriptions are
+/// counted with a [WatchCounter].
 public final class UserMeters {
-    /// How often [#sample] is to be called.
+    /// The interval at which [#sample] must be called.
     public static final Duration SAMPLE_PERIOD = Duration.ofSeconds(10);
 
     @Limit(of = "users in a member's report of use", beyond = "those with the fewest requests are left out")
@@ -30,13 +30,13 @@ public final class UserMeters {
     final Supplier<AuthState> auth;
     final LongFunction<AccountEntry> accounts;
 
-    /// The connections over which a gateway has made calls, by their ids.
+    /// The meters of the connections whose requests a gateway has forwarded, by their ids.
     final Map<String, ClientMeter> forwarded = new ConcurrentHashMap<>();
 
     private final LongSupplier nanoTime;
     private final Map<String, UserMeter> users = new ConcurrentHashMap<>();
 
-    /// @param accounts returns what the store has charged to an account
+    /// @param accounts returns the store's totals for an account, such as its stored bytes
     public UserMeters(Supplier<AuthState> auth, LongFunction<AccountEntry> accounts, LongSupplier nanoTime) {
         this.auth = auth;
         this.accounts = accounts;
@@ -47,7 +47,7 @@ public final class UserMeters {
         return nanoTime.getAsLong();
     }
 
-    /// Returns the meter of a new connection, which must be closed with it.
+    /// Creates the meter for a new connection. Close the meter when the connection closes.
     public ClientMeter connect() {
         return new ClientMeter(this, null, true);
     }
@@ -57,12 +57,14 @@ public final class UserMeters {
         return new ClientMeter(this, ClientMeter.NONE, false);
     }
 
-    /// Returns a counter for the watches of one stream or connection, which must be closed with it.
+    /// Creates a counter for the watches of one stream or connection. Close the counter when that
+    /// stream or connection ends.
     public WatchCounter watchCounter() {
         return new WatchCounter(this);
     }
 
-    /// Returns null unless the caller is a user: a certificate can have any name.
+    /// Returns the meter of a caller, or null if the caller is not an existing user. A client
+    /// certificate can contain any name, and such names must not create meters.
     @Nullable
     UserMeter of(Caller caller) {
         String name = caller.user();
@@ -82,7 +84,8 @@ public final class UserMeters {
         return auth.get().users().keySet().stream().map(this::meter).toList();
     }
 
-    /// Begins a new period for recent rates, and forgets deleted users. On one thread at a time.
+    /// Starts a new period for the recent rates, and drops the meters of deleted users. Only one
+    /// thread at a time may call this.
     public void sample() {
         AuthState now = auth.get();
         users.values()
@@ -90,8 +93,9 @@ public final class UserMeters {
         all().forEach(UserMeter::sample);
     }
 
-    /// Returns the users that use anything: first those that are being slowed, then those with the most
-    /// requests, then those that store most.
+    /// Returns the recent usage of up to 256 active users. Users that a limit is slowing down come
+    /// first. Within each group, users are sorted by their requests and then by their stored bytes,
+    /// highest first.
     public List<Map.Entry<String, List<LimitUse>>> recentUse() {
         Comparator<List<LimitUse>> order = Comparator.<List<LimitUse>, Boolean>comparing(
                         uses -> uses.stream().anyMatch(LimitUse::isSlowed))

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
-/// The metrics of [UserMeters].
+/// Exports the usage of each user from [UserMeters] as Prometheus metrics.
 public final class UserMetrics implements MetricsSource {
     @Limit(of = "users with a label of their own in the metrics of a member", beyond = "added up as `(other)`")
     private static final int NAMED_MAX = 100;
@@ -23,7 +23,7 @@ public final class UserMetrics implements MetricsSource {
 
     private final UserMeters meters;
 
-    /// A user keeps its label until it is deleted, so that no counter jumps.
+    /// The users that have their own label. A user keeps it until deleted, so no counter jumps.
     @GuardedBy("this")
     private final Set<String> named = new HashSet<>();
 

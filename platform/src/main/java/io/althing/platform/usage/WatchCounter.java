@@ -6,8 +6,8 @@ import io.althing.store.auth.Caller;
 import io.althing.store.auth.UserLimit;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the watches of one stream, connection or subscription for their user. Any thread; its lock
-/// guards its fields.
+/// Counts the watches of one stream, connection or subscription towards their user's limit.
+/// Thread-safe.
 public final class WatchCounter implements AutoCloseable {
     private final UserMeters all;
 
@@ -24,9 +24,10 @@ public final class WatchCounter implements AutoCloseable {
         this.all = all;
     }
 
-    /// Counts one more watch. If the client has logged in as another user, all its watches move to that one.
+    /// Counts one more watch. If the client has logged in as a different user since the last call,
+    /// all its watches are transferred to that user.
     ///
-    /// @throws RequestException `RESOURCE_EXHAUSTED` if the user has as many as it may
+    /// @throws RequestException `RESOURCE_EXHAUSTED` if the user has reached its limit of watches
     public synchronized void add(Caller caller) {
         if (isClosed) {
             return;
@@ -43,12 +44,13 @@ public final class WatchCounter implements AutoCloseable {
         count++;
     }
 
-    /// Returns how many watches a caller has at this member, on all its connections; 0 without a user.
+    /// Returns how many watches the caller's user has at this member, over all its connections.
+    /// Returns 0 for a caller without a user.
     public long ofUser(Caller caller) {
         return all.of(caller) instanceof UserMeter meter ? meter.watches.get() : 0;
     }
 
-    /// Counts the end of a watch that was added.
+    /// Records that one of the added watches has ended.
     public synchronized void remove() {
         if (count > 0) {
             count--;
@@ -63,7 +65,7 @@ public final class WatchCounter implements AutoCloseable {
         }
     }
 
-    /// Counts the end of all watches.
+    /// Records that all watches have ended. Later calls of [#add] do nothing.
     @Override
     public synchronized void close() {
         isClosed = true;

@@ -1,4 +1,5 @@
-/// What each user uses at one member, and the limits on it. The store itself limits stored bytes.
+/// Measures and limits what each user uses at one member: requests, bytes, connections and watches.
+/// The limit on stored bytes is enforced by the store instead.
 @NullMarked
 package io.althing.platform.usage;
 

@@ -4,12 +4,13 @@ import io.althing.store.watch.StoreWatcher;
 import io.althing.store.watch.WatchHub;
 import java.util.concurrent.Executor;
 
-/// Runs the callbacks of watches: in general on separate threads, so that they do not delay the
-/// thread that applies entries. Very short callbacks run on the applying thread itself, because
-/// another thread takes longer to wake up; the hand-over of a lock is one.
+/// Chooses the thread for the callbacks of watches. Normally they run on separate threads, so that
+/// they do not delay the thread that applies the log. Very short callbacks, such as the hand-over
+/// of a lock, may run directly on the applying thread, because waking another thread would take
+/// longer.
 public final class CallbackExecutor {
-    /// Most callbacks that run on the applying thread for one publication: a lock has one next
-    /// holder, but a barrier releases thousands of clients.
+    /// The maximum number of callbacks that run on the applying thread for one revision. A lock has
+    /// only one next holder, but a barrier can release thousands of clients.
     private static final int WATCHERS_MAX = 8;
 
     private static final long EVENTS_MAX = 32;
@@ -17,7 +18,7 @@ public final class CallbackExecutor {
     private final Executor threads;
     private final boolean isShortcut;
 
-    // Used by the applying thread only.
+    // Only the applying thread uses the following fields.
     private long revision;
     private int watchers;
 
@@ -26,18 +27,21 @@ public final class CallbackExecutor {
         this.isShortcut = isShortcut;
     }
 
-    /// For callbacks that may take long.
+    /// Creates an executor that always runs callbacks on `threads`. Use it for callbacks that may
+    /// take long.
     public static CallbackExecutor on(Executor threads) {
         return new CallbackExecutor(threads, false);
     }
 
-    /// For callbacks that never block, do not read from the disk, and take microseconds.
+    /// Creates an executor that may run callbacks on the applying thread, and otherwise on
+    /// `threads`. The callbacks must take only microseconds, and must never block or read from the
+    /// disk.
     public static CallbackExecutor inlineOrOn(Executor threads) {
         return new CallbackExecutor(threads, true);
     }
 
-    /// Whether the callback runs on the calling thread. This is the applying thread if the watcher
-    /// has events in memory.
+    /// Decides whether a watcher's callback runs on the calling thread. That requires the watcher
+    /// to have its events in memory, in which case the caller is the applying thread.
     boolean runsInline(WatchHub hub, StoreWatcher storeWatcher) {
         long events = storeWatcher.bufferedEvents();
         if (!isShortcut || events < 0 || events > EVENTS_MAX) {

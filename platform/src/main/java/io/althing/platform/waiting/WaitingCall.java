@@ -15,9 +15,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A call that has one response and may have to wait for it. It ends once, with the first of these:
-/// the change that it waits for, its timeout, a client that cancels, a stop of the member. It then
-/// releases what it holds. Any thread.
+/// A call that has a single response and may have to wait for it. The call ends exactly once: with
+/// a response or an error, when its client cancels, or when the member shuts down. Its watch and
+/// its timeout are then released. Create it with [WaitingCalls#of]. Thread-safe.
 public final class WaitingCall<A> implements StreamObserver<A> {
     private final WaitingCalls all;
     private final StreamObserver<A> call;
@@ -46,26 +46,29 @@ public final class WaitingCall<A> implements StreamObserver<A> {
         }
     }
 
-    /// Ends the call without a response, because its client has disconnected. For protocols without
-    /// gRPC, which does this by itself.
+    /// Ends the call without a response, because its client has disconnected. Protocols without
+    /// gRPC must call this; for gRPC calls it happens automatically.
     public void cancel() {
         if (end(waitingCallMetrics.abandoned)) {
             abandoned.run();
         }
     }
 
-    /// Watches a range and releases what the call held before.
+    /// Waits for changes in a range. This replaces any earlier watch or other resource of this
+    /// call.
     ///
-    /// @param from the first revision of interest
-    /// @param each takes events, or that they were compacted; may respond to the call
+    /// @param from the first revision to report
+    /// @param each receives the events, or the notice that they were compacted; it may respond to
+    ///     the call
     public void follow(WatchHub hub, KeyRange range, long from, Consumer<PollResult> each) {
         hold(() -> new WatchSubscription(hub, all.callbackExecutor(), range, from, true, each)::close);
     }
 
-    /// Begins to wait: releases what the call held before, and holds something else until it ends.
-    /// Does nothing if the call has ended.
+    /// Starts to wait on a resource, such as a watch, which is released when the call ends. Any
+    /// earlier resource is released first. Does nothing if the call has ended.
     ///
-    /// @param next begins to hold and returns what releases it; may respond to the call
+    /// @param next acquires the resource, and returns the action that releases it; it may respond
+    ///     to the call
     public synchronized void hold(Supplier<Runnable> next) {
         if (releaseHeld != null) {
             releaseHeld.run();
@@ -87,8 +90,10 @@ public final class WaitingCall<A> implements StreamObserver<A> {
         }
     }
 
-    /// @param millis 0 or below for no timeout
-    /// @param expired runs then, unless the call has ended; responds to the call
+    /// Schedules a timeout, which is cancelled when the call ends.
+    ///
+    /// @param millis the delay; 0 or less for no timeout
+    /// @param expired runs on the timer thread after the delay, and must respond to the call
     public synchronized void setTimeout(long millis, Runnable expired) {
         if (isOver || millis <= 0) {
             return;
@@ -108,7 +113,7 @@ public final class WaitingCall<A> implements StreamObserver<A> {
         return isOver;
     }
 
-    /// Sends the response, unless the call has ended.
+    /// Sends the response and completes the call, unless the call has already ended.
     @Override
     public void onNext(A answer) {
         if (!end(waitingCallMetrics.answered)) {
@@ -128,13 +133,13 @@ public final class WaitingCall<A> implements StreamObserver<A> {
         }
     }
 
-    /// Does nothing: the response completes the call.
+    /// Does nothing, because [#onNext] already completes the call.
     @Override
     public void onCompleted() {}
 
-    /// Returns whether the call had not ended before, and now needs its response.
+    /// Marks the call as ended, and releases its resources. Returns false if it had already ended.
     ///
-    /// @param outcome counts how it ends, if it waited
+    /// @param outcome the counter to increment if the call had to wait
     private synchronized boolean end(LongAdder outcome) {
         if (isOver) {
             return false;

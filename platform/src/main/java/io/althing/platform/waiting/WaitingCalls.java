@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledExecutorService;
 
-/// All calls of a member's clients that wait for a change: for a lock of any kind, a latch, a
-/// barrier, a blocking query. Any thread.
+/// The registry of all calls at a member that wait for a change, such as for a lock, a latch, a
+/// barrier or a blocking query. It ends them at shutdown, and reports their metrics. Thread-safe.
 public final class WaitingCalls implements MetricsSource {
     private final CallbackExecutor callbackExecutor;
     private final ScheduledExecutorService timers;
@@ -20,33 +20,33 @@ public final class WaitingCalls implements MetricsSource {
     private final Map<String, WaitingCallMetrics> metrics = new ConcurrentSkipListMap<>();
     private volatile boolean isStopped;
 
-    /// @param callbackExecutor runs what calls do when a watch has events for them
-    /// @param timers ends calls at their timeouts
+    /// @param callbackExecutor runs the callbacks of the calls' watches
+    /// @param timers runs the timeouts of the calls
     public WaitingCalls(CallbackExecutor callbackExecutor, ScheduledExecutorService timers) {
         this.callbackExecutor = callbackExecutor;
         this.timers = timers;
     }
 
-    /// Puts the counts of calls of one kind on the metrics page.
+    /// Publishes the metrics of one kind of waiting call.
     ///
-    /// @param kind a label; begins with the name of the protocol
+    /// @param kind the value of the label `kind`; begin it with the name of the protocol
     public void register(String kind, WaitingCallMetrics counts) {
         metrics.put(kind, counts);
     }
 
-    /// Makes a call that can wait. To be called within the call's handler.
+    /// Wraps a call so that it can wait. Call this before the call's handler returns.
     ///
-    /// @param call receives the response, or a `RequestException` that says why there is
-    ///     none: with `UNAVAILABLE` the client should try another member. Without gRPC pass an
-    ///     observer that translates both, and call [WaitingCall#cancel] when the client disconnects
-    /// @param waitingCallMetrics counts the call, if it has to wait
+    /// @param call receives the response, or a `RequestException`. After `UNAVAILABLE` the client
+    ///     should try another member. A protocol without gRPC passes an observer that translates
+    ///     both, and calls [WaitingCall#cancel] when the client disconnects
+    /// @param waitingCallMetrics the metrics in which the call is counted if it has to wait
     /// @param abandoned runs when the client cancels
     public <A> WaitingCall<A> of(StreamObserver<A> call, WaitingCallMetrics waitingCallMetrics, Runnable abandoned) {
         return new WaitingCall<>(this, call, waitingCallMetrics, abandoned, false);
     }
 
-    /// As [#of], for a client that can wait at another member instead: the call also ends when this
-    /// member has lost its leader.
+    /// Works like [#of], for a call that its client can repeat at another member. Such a call also
+    /// fails when this member has lost its leader.
     public <A> WaitingCall<A> movable(StreamObserver<A> call, WaitingCallMetrics waitingCallMetrics) {
         return new WaitingCall<>(this, call, waitingCallMetrics, () -> {}, true);
     }
@@ -70,7 +70,8 @@ public final class WaitingCalls implements MetricsSource {
         calls.remove(call);
     }
 
-    /// Ends the calls whose clients can wait at another member. They keep their places in queues.
+    /// Fails all [#movable] calls with the error "no leader". Their clients keep their places in
+    /// queues, such as those of locks, and can continue at another member.
     public void failMovable() {
         for (WaitingCall<?> call : calls) {
             if (call.isMovable()) {
@@ -79,8 +80,8 @@ public final class WaitingCalls implements MetricsSource {
         }
     }
 
-    /// Ends all calls, and those that begin to wait from now on: their clients continue at another
-    /// member and keep their places in queues.
+    /// Fails all current and future waiting calls at shutdown. Their clients keep their places in
+    /// queues, such as those of locks, and continue at another member.
     public void drain() {
         isStopped = true;
         for (WaitingCall<?> call : calls) {

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A watch of a range for a call that waits. Events are passed to the callback one batch after the
-/// other, on the threads of the `CallbackExecutor`.
+/// Watches a range of keys, and passes the events to a callback in batches. Calls of the callback
+/// never overlap, and the [CallbackExecutor] chooses their thread.
 public final class WatchSubscription implements AutoCloseable {
     private static final int POLL_BYTES_MAX = 256 << 10;
 
@@ -20,14 +20,19 @@ public final class WatchSubscription implements AutoCloseable {
     private final Consumer<PollResult> each;
     private final StoreWatcher storeWatcher;
 
-    /// The number of wake-ups since the last run saw 0. Above 0 a run is active or scheduled.
-    /// Starts with 1: the watcher may wake this before the constructor has finished.
+    /// The number of wake-ups that [#turn] has not handled yet. While it is above 0, `turn` is
+    /// running or scheduled. It starts at 1, because the watcher may call [#wake] before the
+    /// constructor has finished.
     private final AtomicInteger due = new AtomicInteger(1);
 
     private volatile boolean isClosed;
 
-    /// @param from the first revision of interest
-    /// @param each receives events, or that they were compacted; never [PollResult.NoEvents]
+    /// Starts to watch the cluster's ordinary keys.
+    ///
+    /// @param from the first revision to report
+    /// @param withPuts whether to report puts as well as deletions
+    /// @param each receives the events, or the notice that they were compacted; never
+    ///     [PollResult.NoEvents]
     public WatchSubscription(
             Member member,
             CallbackExecutor callbackExecutor,
@@ -38,7 +43,7 @@ public final class WatchSubscription implements AutoCloseable {
         this(member.watches(), callbackExecutor, range, from, withPuts, each);
     }
 
-    /// For other keyspaces than that of clients' keys.
+    /// Starts to watch the keyspace of `hub`, such as that of a state machine module.
     public WatchSubscription(
             WatchHub hub,
             CallbackExecutor callbackExecutor,
@@ -53,8 +58,8 @@ public final class WatchSubscription implements AutoCloseable {
         begin();
     }
 
-    /// Usually there are no events yet. If there are, the callback must not run before the
-    /// constructor has returned.
+    /// Polls for the first time. Usually there are no events yet. If there are, they go to the
+    /// executor, so that the constructor never calls the callback itself.
     private void begin() {
         PollResult pollResult = storeWatcher.bufferedEvents() == 0 ? storeWatcher.poll(POLL_BYTES_MAX) : null;
         if (!(pollResult instanceof PollResult.NoEvents)) {
@@ -79,7 +84,7 @@ public final class WatchSubscription implements AutoCloseable {
         try {
             turn(null);
         } catch (RuntimeException e) {
-            // The exception belongs to this call and must not stop the applying thread.
+            // Rethrow on the executor: the exception belongs to this call, and must not stop the applying thread.
             schedule(() -> {
                 throw e;
             });
@@ -95,7 +100,10 @@ public final class WatchSubscription implements AutoCloseable {
         }
     }
 
-    /// @param taken events that were polled already; null for none
+    /// Delivers all pending events to the callback, or closes the watcher if this subscription is
+    /// closed.
+    ///
+    /// @param taken events that were already polled; null for none
     private void turn(@Nullable PollResult taken) {
         int seen = due.get();
         PollResult pollResult = taken;
@@ -122,7 +130,7 @@ public final class WatchSubscription implements AutoCloseable {
         return !(pollResult instanceof PollResult.Events events) || events.isAll();
     }
 
-    /// Any thread, also within the callback.
+    /// Stops the watch. May be called from any thread, including from within the callback.
     @Override
     public void close() {
         isClosed = true;

@@ -1,5 +1,6 @@
-/// Calls that wait for a change of the store: parked without a thread, answered by a watch, a
-/// timeout or a drain.
+/// Support for calls that wait for a change of the store, such as a request for a lock. A waiting
+/// call occupies no thread. It ends with the change, with a timeout, when its client cancels, or at
+/// shutdown.
 @NullMarked
 package io.althing.platform.waiting;
 
