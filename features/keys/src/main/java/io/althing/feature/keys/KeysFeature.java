@@ -16,7 +16,8 @@ import io.althing.store.module.StateMachineModule;
 import io.grpc.BindableService;
 import java.util.List;
 
-/// Transactions over keys, in one cluster and across several.
+/// Registers the state machine, the clean-up controller and the native API of transactions over
+/// keys with the server.
 
 public final class KeysFeature implements Feature {
     @Override

@@ -37,7 +37,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// althing.v1.KeyTransactions.
+/// Implements the methods of the gRPC service `althing.v1.KeyTransactions`.
 
 final class KeyTransactionMethods {
     private static final int PAGE_KEYS_MAX = 1_000;
@@ -129,8 +129,8 @@ final class KeyTransactionMethods {
             }
             return page.build();
         };
-        // Once this member has applied the timestamp, it has every lock and version that the snapshot needs:
-        // the oracle gave out that timestamp, or a greater one, after they were written.
+        // Once this member has applied the timestamp, it has every lock and version that the snapshot needs,
+        // because the oracle issued that timestamp, or a greater one, after they were written.
         return replica.read(
                         caller,
                         permission,

@@ -111,7 +111,8 @@ final class KeysMessages {
                 .build();
     }
 
-    /// @param response null for an undecided transaction
+    /// Converts an outcome into its protobuf message. A null response stands for an undecided
+    /// transaction.
     static KeyTransactionOutcome outcome(@Nullable KeysResponse response) {
         var outcome = KeyTransactionOutcome.newBuilder();
         if (response instanceof KeysResponse.Ended(var state, long revision)) {

@@ -16,29 +16,32 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// What the methods need of their member. The simulator has its own. Futures fail with a
-/// [RequestException].
+/// The operations of a member that the API methods of this feature need. A running member and the
+/// simulator each implement it. The returned futures fail with a [RequestException].
 
 public interface KeysReplica {
-    /// Replicates a command. Its result may be a refusal, but no [CommandResult.Failed].
+    /// Replicates a command, and returns its result. The result may be a refusal. A
+    /// [CommandResult.Failed] fails the future instead.
     CompletableFuture<CommandResult> write(Command command);
 
     <T> CompletableFuture<T> read(
             Caller caller, ReadPermission permission, Consistency consistency, Function<KeyspaceView, T> read);
 
-    /// Reads ordinary keys at the query's revision; linearizably if it has none.
+    /// Reads ordinary keys at the query's revision, or linearizably if the query has no revision.
     CompletableFuture<CommandResult.Range> readOrdinary(Caller caller, RangePageQuery query);
 
-    /// Completes when a transaction no longer waits for a lock, or after a second.
+    /// Returns a future that completes when the transaction no longer waits for a lock, or after
+    /// one second at the latest.
     CompletableFuture<Void> awaitTurn(Caller caller, TxId transaction);
 
     boolean mayRead(Caller caller, KeyRange range);
 
-    /// Refuses a request that a full store allows although it leaves rows behind, if the state
-    /// takes more than this percentage of the heap.
+    /// Refuses the request if the state takes more than this percentage of the heap. It guards
+    /// requests that are allowed while the store is full, although they add rows.
     default void requireMemory(int heapPercentMax) {}
 
-    /// Returns the commands for the messages and the release of a commit.
+    /// Returns the commands for the side effects of a commit: the messages that it publishes, and
+    /// the lock that it releases.
     List<Command> effects(Caller caller, CommitKeysRequest request);
 
     void conflicted(KeyName name);

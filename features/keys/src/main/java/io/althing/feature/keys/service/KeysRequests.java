@@ -32,12 +32,14 @@ final class KeysRequests {
         return send(caller, KeysModule.MACHINE.command(caller, operation));
     }
 
-    /// @param command an operation, or a batch that begins with one
+    /// Replicates a command, and turns a conflict, a deadlock or another refusal into an error.
+    ///
+    /// @param command a [KeysOperation], or a batch that begins with one
     CompletableFuture<KeysResponse> send(Caller caller, Command command) {
         return replica.write(command).thenApply(result -> response(caller, result));
     }
 
-    /// Sends an operation that stores how a transaction has ended.
+    /// Sends an operation that records the outcome of a transaction, and returns that outcome.
     CompletableFuture<KeyTransactionOutcome> decide(Caller caller, KeysOperation operation) {
         replica.requireMemory(KeysLimits.OUTCOME_HEAP_PERCENT_MAX);
         return send(caller, operation).thenApply(KeysMessages::outcome);
@@ -83,7 +85,8 @@ final class KeysRequests {
         return text + (cycle.size() > SHOWN_EDGES_MAX ? ", and so on for " + cycle.size() + " transactions" : "");
     }
 
-    /// Sends an operation that can meet the lock of a prewrite.
+    /// Sends a step of a commit. If another transaction's prewrite lock blocks it, the response
+    /// describes that lock, so that the client can resolve it.
     CompletableFuture<CommitKeysResponse> commit(Caller caller, Command command) {
         return send(caller, command).thenApply(response -> switch (response) {
             case KeysResponse.Ended ended ->

@@ -39,7 +39,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/// althing.v1.Shards.
+/// Implements the methods of the gRPC service `althing.v1.Shards`.
 
 final class ShardMethods {
     private static final int DECISIONS_MAX = 1_000;

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/// The handlers of a service whose methods are all unary, so that gRPC and the simulator call the
-/// same code.
+/// A table of handlers for unary gRPC methods, which lets gRPC and the simulator call the same
+/// code.
 
 public final class UnaryMethods {
     private record Handler<Q, A>(MethodDescriptor<Q, A> method, BiFunction<Caller, Q, CompletableFuture<A>> function) {
@@ -40,7 +40,7 @@ public final class UnaryMethods {
         return handler.function.apply(caller, request);
     }
 
-    /// Returns the handlers of one service for gRPC.
+    /// Returns a gRPC service that is backed by these handlers.
     public BindableService serve(ServiceDescriptor descriptor) {
         return () -> {
             var service = ServerServiceDefinition.builder(descriptor);
@@ -52,7 +52,7 @@ public final class UnaryMethods {
         };
     }
 
-    /// Returns the handlers of keys.proto and shards.proto.
+    /// Returns the handlers for all methods of keys.proto and shards.proto.
     public static UnaryMethods of(KeysReplica replica) {
         var methods = new UnaryMethods();
         var requests = new KeysRequests(replica);

@@ -5,12 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the keys with most conflicts.
+/// Maintains the statistics of the keys with the most conflicts, which operators can list.
 
 public final class ConflictTallies {
     public static final int KEYS_MAX = 50;
 
-    /// A key without a conflict for so long starts from zero.
+    /// The count of a key is reset if the key has had no conflict for this long.
     public static final long KEPT_MILLIS = 3_600_000;
 
     private ConflictTallies() {}
@@ -28,7 +28,7 @@ public final class ConflictTallies {
                 .forEach(row -> KeysTables.CONFLICTS.delete(keys, row.key()));
     }
 
-    /// Returns the conflicts of a key, or 0 if the last one is long ago.
+    /// Returns the conflict count of a key, or 0 if its last conflict is older than [#KEPT_MILLIS].
     public static long recent(KeysTables.@Nullable Tally tally, long nowMillis) {
         return tally == null || tally.lastMillis() + KEPT_MILLIS < nowMillis ? 0 : tally.conflicts();
     }

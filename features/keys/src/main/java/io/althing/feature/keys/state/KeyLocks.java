@@ -7,10 +7,11 @@ import io.althing.store.module.Workspace;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The locks of pessimistic transactions: exclusive, granted in the order of the requests.
+/// Manages the locks of pessimistic transactions. The locks are exclusive, and are granted in the
+/// order of the requests.
 ///
-/// They make transactions wait instead of conflict. Isolation does not depend on them, because each
-/// commit checks its reads and writes.
+/// The locks only make transactions wait instead of conflict. Isolation does not depend on them,
+/// because each commit checks its reads and writes.
 
 final class KeyLocks {
     private KeyLocks() {}
@@ -81,9 +82,9 @@ final class KeyLocks {
         return open.user();
     }
 
-    /// Returns the cycle that a new wait would close; empty if there is none. A transaction waits
-    /// for one key, and those before it in the queue wait for the same holder, so there is one
-    /// path.
+    /// Returns the deadlock cycle that a new wait would close, or an empty list if there is none.
+    /// There is only one path to follow: each transaction waits for one key, and all transactions
+    /// queued for that key wait for the same holder.
     private static List<KeysResponse.Edge> cycle(KeyspaceView keys, TxId transaction, KeyName name) {
         var path = new ArrayList<>(List.of(new KeysResponse.Edge(transaction, name)));
         while (KeysTables.HOLDERS.get(keys, path.getLast().name()) instanceof TxId holder) {
@@ -98,7 +99,7 @@ final class KeyLocks {
         return List.of();
     }
 
-    /// Passes each lock of a transaction to its first waiter.
+    /// Releases all locks of a transaction, and grants each lock to its first waiter.
     static void release(Workspace keys, TxId transaction) {
         KeysTables.OPEN.delete(keys, transaction);
         KeysTables.WAITS.delete(keys, transaction);

@@ -6,21 +6,24 @@ import io.althing.store.module.Workspace;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps how transactions have ended. A transaction ends once: a client that has lost the response
-/// to its commit asks here, and a request that arrives after a rollback is refused.
+/// Stores the outcomes of transactions, so that each transaction ends only once. A client that has
+/// lost the response to its commit can ask for the outcome, and a request that arrives after a
+/// rollback is refused.
 ///
-/// Outcomes are kept for each user. An optimistic transaction is unknown here until its commit, so
-/// another user could otherwise decide it in advance.
+/// Outcomes are kept separately for each user. An optimistic transaction is unknown here until its
+/// commit, so another user could otherwise decide it in advance.
 
 public final class KeyOutcomes {
-    /// The user while authentication is off, and of commits across clusters, which any client of
-    /// sharded keys may finish. It sees the outcomes of all users, and all users see its outcomes.
+    /// The placeholder user. It is used while authentication is off, and for commits across
+    /// clusters, which any client of sharded keys may finish. It sees the outcomes of all users,
+    /// and all users see its outcomes.
     public static final String ANYONE = "";
 
-    /// How long after its deadline the outcome of a transaction is known.
+    /// How long after its deadline the outcome of a transaction is kept.
     private static final long KEPT_MILLIS = 20_000;
 
-    /// Outcomes are deleted together, once in so many milliseconds.
+    /// Deletion times are rounded up to a multiple of this, so that outcomes are deleted in
+    /// batches.
     private static final long ROUNDING_MILLIS = 1_000;
 
     private KeyOutcomes() {}
@@ -46,7 +49,9 @@ public final class KeyOutcomes {
         return ending == null ? null : ended(ending.revision());
     }
 
-    /// @param revision 0 for a rollback
+    /// Stores the outcome of a transaction, and returns it.
+    ///
+    /// @param revision the revision or timestamp of the commit; 0 for a rollback
     static KeysResponse.Ended record(Workspace keys, TxId transaction, String user, long revision) {
         var key = new KeysTables.OutcomeKey(forgetMillis(transaction), transaction, user);
         KeysTables.OUTCOMES.put(keys, key, new KeysTables.Ending(revision));
@@ -58,7 +63,8 @@ public final class KeyOutcomes {
                 revision == 0 ? KeysResponse.Ended.State.ROLLED_BACK : KeysResponse.Ended.State.COMMITTED, revision);
     }
 
-    /// Returns the outcome of a transaction, which is a rollback unless it has ended before.
+    /// Records a rollback unless the transaction has already ended, and returns its outcome. The
+    /// outcome is `FORGOTTEN` if the transaction is so old that its outcome may have been deleted.
     static KeysResponse.Ended rollBack(Workspace keys, TxId transaction, String user) {
         requirePlausible(keys, transaction);
         if (find(keys, transaction, user) instanceof KeysResponse.Ended ended) {

@@ -31,16 +31,18 @@ public final class KeysLimits {
     @Limit(of = "time from the prewrite of sharded keys to their commit", beyond = "others may roll it back")
     public static final Duration PREWRITE_LOCK = Duration.ofSeconds(3);
 
-    /// The alarm NOSPACE comes earlier, but lets deletions and rollbacks pass. The locks of
-    /// deletions can stay for ever, so they must leave memory for the rollbacks that remove them.
+    /// The share of the heap that the state may take before prewrites are refused. The alarm
+    /// NOSPACE comes earlier, but it lets deletions and rollbacks pass. Prewrite locks for
+    /// deletions can stay forever, so they must leave memory for the rollbacks that remove them.
     @Limit(of = "percentage of a member's heap for its state, for a prewrite of deletions", beyond = "it is refused")
     public static final int PREWRITE_HEAP_PERCENT_MAX = 35;
 
-    /// Outcomes and the versions of deleted keys stay for some minutes.
+    /// The share of the heap that the state may take before commits and rollbacks are refused. They
+    /// need memory because outcomes and the versions of deleted keys stay for some minutes.
     @Limit(of = "percentage of a member's heap for its state, for the end of a transaction", beyond = "try later")
     public static final int OUTCOME_HEAP_PERCENT_MAX = 40;
 
-    /// By how much the times of two clusters may differ.
+    /// The maximum tolerated difference between the times of two clusters.
     static final long SKEW_MILLIS_MAX = 60_000;
 
     private KeysLimits() {}
@@ -52,7 +54,9 @@ public final class KeysLimits {
         }
     }
 
-    /// @throws IllegalArgumentException if a transaction of this size is too large
+    /// Checks the size of a transaction.
+    ///
+    /// @throws IllegalArgumentException if it has too many reads and writes, or too many bytes
     public static void checkSize(int operations, long bytes) {
         if (operations > OPERATIONS_MAX || bytes > BYTES_MAX) {
             throw new IllegalArgumentException("the transaction has " + operations + " reads and writes with " + bytes

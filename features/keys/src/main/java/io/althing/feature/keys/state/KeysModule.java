@@ -30,7 +30,7 @@ public final class KeysModule extends TypedStateMachine<KeysOperation> {
         super(NUMBER, "keys", KeysOperation.class, KeysTables.ALL);
     }
 
-    /// Returns when [KeysOperation.CleanUp] has work.
+    /// Returns the next time at which [KeysOperation.CleanUp] has work.
     public static long cleanUpMillis(KeyspaceView keys) {
         return Math.min(
                 Timer.nextMillis(KeysTables.OPEN, keys),
@@ -118,7 +118,8 @@ public final class KeysModule extends TypedStateMachine<KeysOperation> {
         return operation instanceof KeysOperation.CleanUp;
     }
 
-    /// A full store still serves reads and deletions, and finishes what has begun.
+    /// Returns whether an operation adds data. Reads, deletions and the completion of started
+    /// transactions do not count, so they still work while the store is full.
     @Override
     protected boolean takesSpace(KeysOperation operation) {
         return switch (operation) {

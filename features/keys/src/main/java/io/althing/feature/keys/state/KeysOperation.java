@@ -4,7 +4,9 @@ import io.althing.platform.encoding.Validated;
 import io.althing.store.data.Bytes;
 import java.util.List;
 
-/// The operations of transactions over keys. keys.proto and shards.proto describe them.
+/// An operation of the state machine for transactions over keys. The matching API methods in
+/// keys.proto and shards.proto describe the operations.
+///
 /// A `user` is the caller, or [KeyOutcomes#ANYONE] if there is none.
 
 public sealed interface KeysOperation {
@@ -21,7 +23,8 @@ public sealed interface KeysOperation {
         }
     }
 
-    /// The first command of a batch whose other commands write the ordinary keys.
+    /// Checks and records the commit of a transaction over ordinary keys. It is the first command
+    /// of a batch, whose other commands write the keys.
     record CommitOrdinary(
             TxId transaction, String user, long snapshot, ReadSet reads, List<Bytes> puts, List<Bytes> deletes)
             implements KeysOperation {}
@@ -30,7 +33,8 @@ public sealed interface KeysOperation {
 
     record NextTimestamp() implements KeysOperation {}
 
-    /// Precedes a read, so that later commits in one step get a greater timestamp.
+    /// Raises this cluster's clock to the timestamp of a snapshot before it is read, so that later
+    /// one-step commits get a greater timestamp.
     record Observe(long timestamp) implements KeysOperation {}
 
     record CommitInOneStep(TxId transaction, String user, long snapshot, ReadSet reads, List<ShardWrite> writes)
@@ -43,12 +47,16 @@ public sealed interface KeysOperation {
 
     record CommitPrimary(TxId transaction, long timestamp) implements KeysOperation {}
 
-    /// @param timestamp 0 rolls back
+    /// Commits or rolls back a transaction's prewrite locks in a cluster other than its primary
+    /// cluster.
+    ///
+    /// @param timestamp the commit timestamp; 0 to roll back
     record FinishSecondaries(TxId transaction, long timestamp) implements KeysOperation {}
 
     record ForgetDecision(TxId transaction) implements KeysOperation {}
 
-    /// Changes the map or moves a range. Only root may send these.
+    /// Changes the map of sharded keys, or executes a step of moving a range. Only root may send
+    /// this operation.
     record Administer(MapChange change) implements KeysOperation {}
 
     record CountConflicts(List<Conflicts> counts) implements KeysOperation {}

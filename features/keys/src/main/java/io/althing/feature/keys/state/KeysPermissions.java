@@ -12,14 +12,16 @@ import java.util.stream.Stream;
 /// The permissions that transactions over keys need.
 
 public final class KeysPermissions {
-    /// Clients of sharded keys finish each other's transactions, so each needs this permission.
+    /// The permission key that every client of sharded keys must be allowed to write, because these
+    /// clients finish each other's transactions.
     public static final Bytes PROTOCOL = Bytes.utf8("shards/transactions");
 
     private static final Bytes SHARDED = Bytes.utf8("shards/keys/");
 
     private KeysPermissions() {}
 
-    /// Returns the range of keys that roles grant for a range of one of the two keyspaces.
+    /// Returns the range of permission keys for a range of ordinary or sharded keys. Ordinary keys
+    /// are their own permission keys, and sharded keys get the prefix `shards/keys/`.
     public static KeyRange rangeOf(boolean isSharded, KeyRange range) {
         return !isSharded
                 ? range

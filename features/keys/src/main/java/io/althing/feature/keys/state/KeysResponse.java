@@ -12,10 +12,11 @@ public sealed interface KeysResponse extends ModuleResponse {
 
     record LockState(boolean isGranted) implements KeysResponse {}
 
-    /// The transaction of the request has lost its locks.
+    /// The request would have caused a deadlock, so its transaction was rolled back and has lost
+    /// its locks.
     ///
-    /// @param cycle begins with that transaction. Each waits for the next, and the last for the
-    ///     first
+    /// @param cycle the waiting transactions, starting with the requesting transaction. Each waits
+    ///     for the next, and the last waits for the first
     record Deadlock(List<Edge> cycle) implements KeysResponse {}
 
     record Edge(TxId waiter, KeyName name) {}
@@ -24,9 +25,10 @@ public sealed interface KeysResponse extends ModuleResponse {
 
     /// The outcome of a transaction.
     ///
-    /// @param revision of the commit, or its timestamp; else 0
+    /// @param revision the revision of the commit, or its timestamp for sharded keys; 0 if it has
+    ///     not committed
     record Ended(State state, long revision) implements KeysResponse {
-        /// As in keys.proto.
+        /// The possible outcomes. The names match those in keys.proto.
         public enum State {
             UNDECIDED,
             COMMITTED,
@@ -35,10 +37,14 @@ public sealed interface KeysResponse extends ModuleResponse {
         }
     }
 
-    /// @param move null if nothing is left to move
+    /// The move, or the slice of a move, that the client is to carry out next.
+    ///
+    /// @param move the move; null if nothing is left to move
     record Moving(@Nullable RangeMove move) implements KeysResponse {}
 
-    /// @param isLocked whether a pessimistic transaction holds the key, rather than a write having
+    /// The commit was refused because of a conflict on a key.
+    ///
+    /// @param isLocked true if a pessimistic transaction holds the key; false if another write has
     ///     changed it
     record Conflict(KeyName name, boolean isLocked) implements KeysResponse {
         @Override
@@ -47,8 +53,9 @@ public sealed interface KeysResponse extends ModuleResponse {
         }
     }
 
-    /// The prewrite of another transaction is in the way.
+    /// The request is blocked by the prewrite lock of another transaction.
     ///
-    /// @param isRefusal false if the request has had its effect as far as it could
+    /// @param isRefusal true if the request had no effect; false if it took effect as far as it
+    ///     could
     record Blocked(Bytes key, KeysTables.Prewritten lock, boolean isRefusal) implements KeysResponse {}
 }

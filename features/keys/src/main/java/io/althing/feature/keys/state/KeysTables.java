@@ -12,42 +12,53 @@ import org.jspecify.annotations.Nullable;
 
 public final class KeysTables {
 
-    /// A pessimistic transaction.
+    /// An open pessimistic transaction, with the details that operators see.
     public record Open(String user, String label, long sinceMillis) {}
 
     public record Held(TxId transaction, KeyName name) {}
 
-    /// @param turn the revision at which the transaction began to wait
+    /// A transaction's wait for the lock on a key.
+    ///
+    /// @param turn the revision at which the transaction began to wait, which decides its place in
+    ///     the queue
     public record Wait(KeyName name, long turn) {}
 
     public record Queued(KeyName name, long turn, TxId transaction) {}
 
-    /// @param dueMillis when the outcome is forgotten
+    /// The key of a stored outcome.
+    ///
+    /// @param dueMillis the time at which the outcome is deleted
     public record OutcomeKey(long dueMillis, TxId transaction, String user) implements Timer {}
 
-    /// @param revision of the commit; 0 for a rollback
+    /// The stored outcome of a transaction.
+    ///
+    /// @param revision the revision or timestamp of the commit; 0 for a rollback
     public record Ending(long revision) {}
 
     public record Tally(long conflicts, long lastMillis) {}
 
-    /// The last version of a sharded key.
+    /// The latest version of a sharded key.
     ///
-    /// @param value null for a deletion
-    /// @param firstTimestamp before it, the key did not exist
-    /// @param collectMillis when a deletion is collected
+    /// @param value the value; null if the key is deleted
+    /// @param firstTimestamp the timestamp of the key's first version, before which it did not
+    ///     exist
+    /// @param collectMillis for a deleted key, the time at which this row is garbage-collected
     public record Latest(@Nullable Bytes value, long timestamp, long firstTimestamp, long collectMillis) {}
 
-    /// @param replacedTimestamp that of the next version
+    /// The key of an older version of a sharded key.
+    ///
+    /// @param replacedTimestamp the timestamp of the version that replaced it
     public record PastKey(Bytes key, long replacedTimestamp) {}
 
     public record Past(@Nullable Bytes value, long timestamp, long collectMillis) {}
 
-    /// A past version that was replaced at the timestamp, or a deletion at it.
+    /// A timer that garbage-collects either an older version that was replaced at `timestamp`, or
+    /// the marker of a deletion at `timestamp`.
     public record Garbage(long dueMillis, Bytes key, long timestamp, boolean isDeletion) implements Timer {}
 
-    /// Percolator's lock, with the value that it will commit.
+    /// A prewrite lock of the Percolator protocol, with the value that its transaction will commit.
     ///
-    /// @param expiresMillis from then on, other clients may roll the transaction back
+    /// @param expiresMillis the time from which other clients may roll the transaction back
     public record Prewritten(
             TxId transaction,
             long snapshot,
@@ -57,17 +68,20 @@ public final class KeysTables {
 
     public record PrewrittenKey(TxId transaction, Bytes key) {}
 
-    /// @param timestamp the greatest one that this cluster has given out, or served a read at. It
-    ///     is even
-    /// @param safePoint versions that earlier snapshots need may be collected
+    /// The logical clock of this cluster for sharded keys.
+    ///
+    /// @param timestamp the greatest timestamp that this cluster has issued or observed. It is
+    ///     always even
+    /// @param safePoint the oldest snapshot that can be read. Versions that earlier snapshots need
+    ///     may have been garbage-collected
     public record Clock(long timestamp, long safePoint) {}
 
-    /// This cluster as a part of a map.
+    /// This cluster's role in a map of sharded keys.
     ///
-    /// @param served the ranges that it serves have its name
-    /// @param lastMove the id of the last move that it has taken part in
-    /// @param leaving the slice of that move, if this cluster is its source. While it is served, it
-    ///     takes no new writes
+    /// @param served the ranges that this cluster serves, which are those assigned to its name
+    /// @param lastMove the id of the last move that this cluster has taken part in
+    /// @param leaving the slice of that move, if this cluster is its source. While the cluster
+    ///     still serves the slice, it accepts no new writes to it
     public record Part(
             long mapId,
             String name,
@@ -77,7 +91,8 @@ public final class KeysTables {
 
     public record Endpoints(List<String> urls) {}
 
-    /// The map, which only the home has.
+    /// The map of sharded keys: the clusters, their ranges, and the move in progress. Only the home
+    /// cluster stores it.
     public record Home(
             long id,
             SortedMap<String, Endpoints> clusters,
@@ -98,8 +113,8 @@ public final class KeysTables {
 
     static final Table<OutcomeKey, Ending> OUTCOMES = Table.of(6, "outcomes", OutcomeKey.class, Ending.class);
 
-    /// By a hash of ordinary keys. The revision of a row is that of the last deletion by a
-    /// transaction.
+    /// Records deletions of ordinary keys, with one row for each hash bucket. The revision of a row
+    /// is that of the last deletion by a transaction of any key in the bucket.
     static final Table<Integer, Empty> DELETIONS = Table.ofKeys(7, "deletions", Integer.class);
 
     public static final Table<KeyName, Tally> CONFLICTS = Table.of(8, "conflicts", KeyName.class, Tally.class);
@@ -123,10 +138,11 @@ public final class KeysTables {
     public static final Table<Bytes, Prewritten> PREWRITES = Table.of(12, "prewrites", Bytes.class, Prewritten.class)
             .indexedBy(PREWRITERS, (key, lock) -> List.of(new PrewrittenKey(lock.transaction, key)));
 
-    /// Commits whose secondaries may still be locked. They stay until a client knows better.
+    /// The commits whose locks in other clusters may not be finished yet. A row stays until a
+    /// client reports that all those locks are finished.
     public static final Table<TxId, Ending> DECISIONS = Table.of(14, "decisions", TxId.class, Ending.class);
 
-    /// The key of the tables with one row.
+    /// The key of the only row in the tables that have a single row.
     public static final int ONLY = 0;
 
     static final Table<Integer, Clock> CLOCK = Table.of(15, "clock", Integer.class, Clock.class);

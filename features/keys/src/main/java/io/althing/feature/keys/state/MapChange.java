@@ -3,7 +3,7 @@ package io.althing.feature.keys.state;
 import io.althing.platform.encoding.Validated;
 import java.util.List;
 
-/// A step that changes the map of sharded keys, or moves a range.
+/// A step that changes the map of sharded keys, or that moves a range between clusters.
 
 public sealed interface MapChange {
     record JoinMap(long mapId, String name) implements MapChange, Validated {
@@ -13,7 +13,9 @@ public sealed interface MapChange {
         }
     }
 
-    /// @param mapId for the map that the first cluster creates
+    /// Adds a cluster to the map, or replaces its endpoints.
+    ///
+    /// @param mapId the id for the map, which is used if this step creates the map
     record AddCluster(long mapId, String name, List<String> endpoints) implements MapChange, Validated {
         private static final int ENDPOINTS_MAX = 15;
         private static final int ENDPOINT_CHARS_MAX = 300;
@@ -42,7 +44,9 @@ public sealed interface MapChange {
 
     record EndMove(RangeMove move) implements MapChange {}
 
-    /// @throws IllegalArgumentException if no cluster can have this name
+    /// Checks the name of a cluster.
+    ///
+    /// @throws IllegalArgumentException if the name is not valid
     static void checkName(String name) {
         boolean isPlain =
                 name.chars().allMatch(c -> c < 128 && (Character.isLetterOrDigit(c) || "-_.".indexOf(c) >= 0));

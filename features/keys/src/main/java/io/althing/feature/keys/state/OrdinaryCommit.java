@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides whether a transaction over ordinary keys commits. Its writes follow in the same batch.
 ///
-/// The first committer of a key wins, which gives snapshot isolation. If all reads still hold too,
-/// the transaction is equivalent to one that runs at its commit, which makes it serializable.
+/// The first transaction that commits a write to a key wins, which gives snapshot isolation. If all
+/// reads still hold too, the transaction is equivalent to one that runs entirely at its commit,
+/// which makes it serializable.
 
 final class OrdinaryCommit {
     private static final int DELETION_ROWS = 4_096;
@@ -50,8 +51,9 @@ final class OrdinaryCommit {
         return KeyOutcomes.record(keys, commit.transaction(), commit.user(), keys.nextRevision());
     }
 
-    /// A deleted key leaves nothing behind that apply may read, so for a missing key this returns
-    /// the last deletion of any key with its hash.
+    /// Returns the revision of the last change of a key. A deleted key leaves no row that the state
+    /// machine can read, so for a missing key this returns the last deletion of any key in the same
+    /// hash bucket.
     private static long lastChange(Workspace keys, Bytes key) {
         long revision = revisionOf(keys, key);
         var deletion = revision == 0 ? KeysTables.DELETIONS.row(keys, rowOf(key)) : null;
@@ -67,8 +69,8 @@ final class OrdinaryCommit {
         return found.isEmpty() ? 0 : found.getFirst().modRevision();
     }
 
-    /// Returns a key that has changed, or the first key of a range that has lost one; null if there
-    /// is none.
+    /// Validates the reads. Returns a key that has changed, or the start of a range whose number of
+    /// keys has changed, or null if all reads still hold.
     private static @Nullable Bytes changedRead(Workspace keys, ReadSet reads, long snapshot) {
         for (ReadSet.Point point : reads.points()) {
             if (revisionOf(keys, point.key()) != point.revision()) {

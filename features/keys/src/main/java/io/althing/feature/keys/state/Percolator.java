@@ -10,12 +10,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One cluster's part in the commit of sharded keys: Peng and Dabek, "Large-scale Incremental
-/// Processing Using Distributed Transactions and Notifications", section 2.2.
+/// Implements one cluster's part in the two-phase commit of sharded keys. See Peng and Dabek,
+/// "Large-scale Incremental Processing Using Distributed Transactions and Notifications", section
+/// 2.2.
 ///
-/// One log entry changes all keys of a transaction in one cluster, so the locks in the primary's
-/// cluster act as one primary lock. Serializable isolation, which the paper does not have, comes
-/// from checking the reads again after the commit timestamp is taken.
+/// One log entry changes all keys of a transaction in one cluster, so the locks in the primary
+/// cluster together act as the paper's primary lock. The paper has no serializable isolation. Here
+/// it comes from checking the reads again after the commit timestamp is taken.
 
 final class Percolator {
     private Percolator() {}
@@ -93,7 +94,8 @@ final class Percolator {
         RangeMoves.requireServed(keys, reads.ranges(), false);
         ShardVersions.requireKept(keys, snapshot);
         for (ReadSet.Point point : reads.points()) {
-            // A pessimistic transaction may have read the key before its last snapshot.
+            // Compare the version that was read, because a pessimistic transaction may have read the key before its
+            // latest snapshot.
             var latest = KeysTables.LATEST.get(keys, point.key());
             if ((latest == null || latest.value() == null ? 0 : latest.timestamp()) != point.revision()) {
                 return conflict(point.key());
@@ -105,8 +107,8 @@ final class Percolator {
                 .orElse(null);
     }
 
-    /// Returns a version after the snapshot, or the lock of another transaction; null if the range
-    /// has neither.
+    /// Returns a conflict if the range has a version newer than the snapshot, or else the prewrite
+    /// lock of another transaction in the range. Returns null if it has neither.
     private static @Nullable KeysResponse obstacleIn(
             KeyspaceView keys, KeyRange range, TxId transaction, long snapshot) {
         return ShardVersions.slice(KeysTables.LATEST, range)
@@ -142,10 +144,13 @@ final class Percolator {
         }
     }
 
-    /// @param timestamp 0 rolls back
+    /// Commits or removes a transaction's prewrite locks in a cluster other than its primary
+    /// cluster.
+    ///
+    /// @param timestamp the commit timestamp; 0 to roll back
     static void finishSecondaries(Workspace keys, TxId transaction, long timestamp) {
         if (hasPrimaryLock(keys, transaction)) {
-            // A prewrite is refused after the decision, so the client has taken the outcome from nowhere.
+            // While the primary lock exists, the transaction is undecided, so the client cannot know its outcome.
             throw Refusal.Kind.FAILED_PRECONDITION.because(
                     "this cluster has the primary lock of the transaction: use CommitPrimary or Rollback");
         }
@@ -178,7 +183,8 @@ final class Percolator {
             if (timestamp <= lock.snapshot()) {
                 throw Refusal.Kind.INVALID_ARGUMENT.because("take the timestamp of a commit after its prewrites");
             }
-            // Any client may finish a transaction, whatever its own limit of stored bytes.
+            // Charge the user who prewrote the key. Any client may finish a transaction, regardless of its own
+            // limit of stored bytes.
             keys.runOnAccount(
                     keys.accountOf(KeysTables.PREWRITES.bytesOf(locked.key())),
                     () -> ShardVersions.write(keys, new ShardWrite(locked.key(), lock.value()), timestamp));

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The move of a range of sharded keys to another cluster.
 ///
-/// @param id a timestamp, so later moves have greater ids; 0 before the move has begun
-/// @param to exclusive; null for no end
-/// @param source empty if the range was not assigned
+/// @param id a timestamp, so that later moves have greater ids; 0 before the move has begun
+/// @param to the exclusive end of the range; null for no end
+/// @param source the cluster that serves the range now; empty if the range is not assigned
 
 public record RangeMove(long id, Bytes from, @Nullable Bytes to, String source, String target) implements Validated {
     @Override
@@ -17,7 +17,8 @@ public record RangeMove(long id, Bytes from, @Nullable Bytes to, String source, 
         if (range().isEmpty()) {
             throw new IllegalArgumentException("a range must end after its first key");
         }
-        // The end of a slice is a key, and that of a prefix is no longer than the prefix.
+        // The limit for keys is enough: a slice ends at a key, and the end of a prefix range is no longer than the
+        // prefix.
         if (Math.max(from.length(), to == null ? 0 : to.length()) > KeysLimits.KEY_BYTES_MAX) {
             throw new IllegalArgumentException(
                     "the ends of a range have at most " + KeysLimits.KEY_BYTES_MAX + " bytes");

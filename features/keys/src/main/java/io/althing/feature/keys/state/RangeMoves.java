@@ -11,11 +11,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The map of sharded keys, and the moves of ranges between clusters.
+/// Maintains the map of sharded keys, and executes the steps that move ranges between clusters. A
+/// range is moved in *slices*, each small enough for one log entry.
 ///
-/// The source stops serving a slice before the target begins, so two clusters never serve one key,
-/// whatever map a client has. Each step may be repeated: a cluster ignores moves before its last
-/// one.
+/// The source stops serving a slice before the target starts, so two clusters never serve the same
+/// key, whichever map a client has. Every step can be repeated safely, because a cluster ignores
+/// moves older than its latest.
 
 public final class RangeMoves {
     private static final int SLICE_KEYS_MAX = 1_000;
@@ -139,7 +140,8 @@ public final class RangeMoves {
                     + " does not serve the range that the map assigns to it:"
                     + " check whether a cluster was restored from a backup");
         }
-        // Locks that are committed meanwhile add keys, so the slice can only become shorter.
+        // Compute the slice again, because locks that were committed meanwhile may have added keys. It can only
+        // become shorter.
         RangeMove slice =
                 firstSlice(keys, move.id() == part.lastMove() ? Objects.requireNonNull(part.leaving()) : move);
         var lock = ShardVersions.slice(KeysTables.PREWRITES, slice.range()).first(keys);
@@ -201,7 +203,7 @@ public final class RangeMoves {
     private static void drop(Workspace keys, long moveId) {
         var part = part(keys);
         if (part.lastMove() == moveId && part.leaving() instanceof RangeMove slice && !isDraining(part)) {
-            // The row stays, so that a client that repeats the move learns the end of the slice.
+            // Keep the record of the slice, so that a client that repeats the move learns where the slice ends.
             ShardVersions.slice(KeysTables.LATEST, slice.range()).delete(keys, SLICE_KEYS_MAX);
         }
     }

@@ -10,21 +10,24 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Assigns each key to a cluster, or to none. Immutable.
+/// An assignment of each key to a cluster, or to no cluster. Immutable.
 ///
-/// @param pieces in order. The first begins at the empty key, and each ends where the next begins
+/// @param pieces the ranges in key order. The first starts at the empty key, and each ends where
+///     the next starts
 
 public record RangeOwners(List<Piece> pieces) {
     static final RangeOwners NONE = new RangeOwners(List.of(new Piece(Bytes.EMPTY, "")));
 
-    /// @param cluster empty for none
+    /// A range that starts at `from`, and the cluster that owns it.
+    ///
+    /// @param cluster the name of the cluster; empty if the range is not assigned
     public record Piece(Bytes from, String cluster) {}
 
     String ownerOf(Bytes key) {
         return pieces.get(positionOf(key)).cluster;
     }
 
-    /// Returns the end of the piece that has this key; null for no end.
+    /// Returns the exclusive end of the piece that contains a key, or null if the piece has no end.
     @Nullable
     Bytes endOf(Bytes key) {
         int next = positionOf(key) + 1;
@@ -36,12 +39,13 @@ public record RangeOwners(List<Piece> pieces) {
         return ownerOf(range.from()).equals(cluster) && Objects.equals(earlier(end, range.to()), range.to());
     }
 
-    /// Returns the earlier of two ends of ranges.
+    /// Returns the smaller of two range ends, where null means no end.
     static @Nullable Bytes earlier(@Nullable Bytes one, @Nullable Bytes other) {
         return one == null || (other != null && other.compareTo(one) < 0) ? other : one;
     }
 
-    /// Returns this with another owner of a range. Adjacent pieces with the same owner become one piece.
+    /// Returns a copy in which a range is assigned to another cluster. Adjacent pieces with the
+    /// same owner are merged.
     RangeOwners assign(KeyRange range, String cluster) {
         var owners = new TreeMap<Bytes, String>();
         pieces.stream()

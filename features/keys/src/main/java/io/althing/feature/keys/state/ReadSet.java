@@ -12,11 +12,15 @@ import org.jspecify.annotations.Nullable;
 public record ReadSet(List<Point> points, List<Span> spans) {
     public static final ReadSet NONE = new ReadSet(List.of(), List.of());
 
-    /// @param revision 0 if the key did not exist
+    /// A read of a single key.
+    ///
+    /// @param revision the revision of the version that was read; 0 if the key did not exist
     public record Point(Bytes key, long revision) {}
 
-    /// @param to exclusive; null for no end
-    /// @param count the keys that the range had at the snapshot
+    /// A read of a range of keys.
+    ///
+    /// @param to the exclusive end of the range; null for no end
+    /// @param count the number of keys that the range had at the snapshot
     public record Span(Bytes from, @Nullable Bytes to, int count) implements Validated {
         @Override
         public void validate() {

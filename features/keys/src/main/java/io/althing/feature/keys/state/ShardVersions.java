@@ -14,26 +14,34 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The versions of sharded keys, and the timestamps that order them.
+/// Stores the versions of sharded keys, and maintains the timestamps that order them.
 ///
-/// The oracle gives out even timestamps. A commit in one step takes the odd number after the
-/// greatest timestamp that its cluster has seen, so it changes no snapshot that was read, and each
-/// later snapshot has it.
+/// The oracle, which runs in the home cluster, issues only even timestamps. A one-step commit
+/// within a single cluster does not ask the oracle. It takes the odd number after the greatest
+/// timestamp that its cluster has seen. So it changes no snapshot that was already read, and every
+/// later snapshot includes it.
 
 public final class ShardVersions {
-    /// A timestamp is the time in milliseconds, followed by so many bits of a counter.
+    /// The number of low bits of a timestamp that are a counter. The higher bits are the time in
+    /// milliseconds.
     private static final int COUNTER_BITS = 16;
 
-    /// Longer than any transaction. Versions are collected together, once in a second.
+    /// How long a replaced version is kept, which is longer than any transaction can run. Versions
+    /// are garbage-collected in batches, once a second.
     private static final long KEPT_MILLIS = KeysLimits.TIMEOUT_MAX.toMillis() + 30_000;
 
     private static final long ROUNDING_MILLIS = 1_000;
 
-    /// @param timestamp of the commit
+    /// The value of a key at a snapshot.
+    ///
+    /// @param timestamp the timestamp of the commit that wrote the value
     public record Version(Bytes key, Bytes value, long timestamp) {}
 
-    /// @param next where the next page begins; null after the last one
-    /// @param blocked if not null, nothing was read
+    /// One page of a read.
+    ///
+    /// @param next the key at which the next page starts; null after the last page
+    /// @param blocked the prewrite lock that has prevented the read, or null. If it is set, nothing
+    ///     was read
     public record Found(List<Version> versions, @Nullable Bytes next, KeysResponse.@Nullable Blocked blocked) {}
 
     private ShardVersions() {}
@@ -48,7 +56,7 @@ public final class ShardVersions {
         return next;
     }
 
-    /// Takes note of a timestamp that a client brings.
+    /// Validates a timestamp from a client, and raises this cluster's clock to it.
     static void observe(Workspace keys, long timestamp) {
         if (timestamp <= 0 || timestamp % 2 != 0) {
             throw Refusal.Kind.INVALID_ARGUMENT.because(timestamp + " is no timestamp: take one from Shards.Timestamp");
@@ -86,9 +94,10 @@ public final class ShardVersions {
         return range.to() instanceof Bytes to ? from.before(to) : from;
     }
 
-    /// Reads a page at a snapshot that this cluster has observed.
+    /// Reads a page of keys at a snapshot that this cluster has already observed.
     ///
-    /// @param limit how many keys to examine, with those that the snapshot does not have
+    /// @param limit the maximum number of keys to examine, including keys that do not exist at the
+    ///     snapshot
     public static Found read(KeyspaceView keys, KeyRange range, long snapshot, int limit) {
         RangeMoves.requireServed(keys, Stream.of(range), false);
         requireKept(keys, snapshot);
@@ -105,7 +114,8 @@ public final class ShardVersions {
                 bytes += version.key.length() + version.value.length();
             }
         }
-        // A transaction commits after its own snapshot, so one that began later than this read is invisible.
+        // Only locks with an older snapshot block this read. A transaction commits after its own snapshot, so a
+        // newer transaction is invisible anyway.
         return slice(KeysTables.PREWRITES, new KeyRange(range.from(), next == null ? range.to() : next))
                 .scan(keys)
                 .filter(row -> row.value().snapshot() < snapshot)
@@ -133,7 +143,7 @@ public final class ShardVersions {
     static void write(Workspace keys, ShardWrite write, long timestamp) {
         var old = KeysTables.LATEST.get(keys, write.key());
         if (old != null) {
-            // The version stays with the user who wrote it.
+            // The old version stays charged to the user who wrote it.
             keys.runOnAccount(
                     keys.accountOf(KeysTables.LATEST.bytesOf(write.key())),
                     () -> KeysTables.PAST.put(

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A write of a sharded key.
 ///
-/// @param value null deletes the key
+/// @param value the new value; null to delete the key
 
 public record ShardWrite(Bytes key, @Nullable Bytes value) implements Validated {
     @Override

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 /// Identifies a transaction. Knowing the id does not allow another user to act on it: see
 /// [KeyOutcomes] and [KeyLocks].
 ///
-/// @param dueMillis the deadline in the cluster's time
+/// @param dueMillis the deadline of the transaction, in the cluster's time
 
 public record TxId(long dueMillis, long id) implements Timer, Validated {
     @Override
@@ -17,7 +17,7 @@ public record TxId(long dueMillis, long id) implements Timer, Validated {
         }
     }
 
-    /// Returns the beginning of the id, which may be shown to other users.
+    /// Returns the first six hexadecimal digits of the id, which are safe to show to other users.
     public String shortText() {
         return HexFormat.of().toHexDigits(id).substring(0, 6);
     }

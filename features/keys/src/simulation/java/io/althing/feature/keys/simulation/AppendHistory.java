@@ -24,12 +24,15 @@ public final class AppendHistory {
 
     /// One attempt of a transaction.
     ///
-    /// @param element what it has appended to each of `appended`; unique
-    /// @param reads the lists as it has read them before its own appends
-    /// @param began and `ended`: ticks of one counter
+    /// @param element the unique element that it has appended to each list in `appended`
+    /// @param reads the lists as it read them before its own appends
+    /// @param began the tick of a shared counter at which it began; `ended` is the tick at which it
+    ///     ended
     public record Attempt(
             long element, Ending ending, Map<String, List<Long>> reads, Set<String> appended, long began, long ended) {}
 
+    /// An edge of the dependency graph.
+    ///
     /// @param isAnti whether the first transaction has read a version that the second has replaced
     private record Dependency(int to, boolean isAnti) {}
 
@@ -42,10 +45,10 @@ public final class AppendHistory {
         this.lists = lists;
     }
 
-    /// Returns the number of dependencies.
+    /// Checks a history for anomalies, and returns the number of dependencies that it has examined.
     ///
-    /// @param lists as they are at the end
-    /// @throws AssertionError that names an anomaly
+    /// @param lists the final contents of the lists
+    /// @throws AssertionError if there is an anomaly, which the message names
     public static long check(Collection<Attempt> attempts, Map<String, List<Long>> lists, boolean isSerializable) {
         var history = new AppendHistory(lists);
         attempts.forEach(history::admit);
@@ -115,8 +118,8 @@ public final class AppendHistory {
         });
     }
 
-    /// A transaction follows those that had ended when it began. A chain of further nodes, one for
-    /// each beginning, says that with few edges.
+    /// Adds the real-time order: a transaction follows all transactions that had ended when it
+    /// began. A chain of extra nodes, one for each start, expresses this with few edges.
     private void addRealTime() {
         var beginnings = new TreeMap<Long, Integer>();
         for (Attempt attempt : committed.stream()
@@ -136,9 +139,9 @@ public final class AppendHistory {
         }
     }
 
-    /// Snapshot isolation allows only cycles with two anti-dependencies in a row (Cerone and
-    /// Gotsman, "Analysing Snapshot Isolation"). So a state of the search is twice a node, plus one
-    /// after such an edge.
+    /// Searches for a forbidden cycle. Snapshot isolation allows only cycles with two consecutive
+    /// anti-dependencies (Cerone and Gotsman, "Analysing Snapshot Isolation"). So a search state is
+    /// `2 * node`, plus 1 if the node was reached by an anti-dependency.
     private void requireNoCycle(boolean isSerializable) {
         int[] nextEdge = new int[2 * graph.size()];
         boolean[] isOnPath = new boolean[nextEdge.length];

@@ -24,21 +24,22 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Random transactions of two kinds, and the check of their results. Any thread.
+/// A workload of two kinds of random transactions, with the check of their results. Thread-safe.
 ///
-/// Transfers keep the sum of a bank, in which an empty account is deleted. Appends to lists are
-/// checked by [AppendHistory]. Both have keys in each of three zones, which can be in different
-/// clusters.
+/// Transfers must preserve the total balance of a bank, in which an empty account is deleted.
+/// Appends to lists are checked by [AppendHistory]. Both kinds have keys in each of three zones,
+/// which can be in different clusters.
 
 public final class BankAndLists {
-    /// The first letters of the keys.
+    /// The zones, each given as the first letter of its keys.
     public static final List<String> ZONES = List.of("a", "m", "x");
 
     private static final int ACCOUNTS = 6;
     private static final long MONEY = 12;
     private static final int LISTS = 6;
 
-    /// New lists begin after so many transactions, so that they stay short.
+    /// The number of append transactions after which new lists are started, so that the lists stay
+    /// short.
     private static final int GENERATION = 60;
 
     private final String name;
@@ -48,7 +49,7 @@ public final class BankAndLists {
     private final Queue<AppendHistory.Attempt> attempts = new ConcurrentLinkedQueue<>();
     private final Map<String, LongAdder> endings = new ConcurrentHashMap<>();
 
-    /// @param name a part of all keys
+    /// @param name a name that becomes part of all keys of this workload
     public BankAndLists(String name, TransactOptions options) {
         this.name = name;
         this.options = options;
@@ -69,7 +70,7 @@ public final class BankAndLists {
                 .toList();
     }
 
-    /// Opens the bank, unless it exists.
+    /// Creates the bank with its initial money, unless it exists.
     public void open(TransactingClient client) {
         client.transact(options, tx -> {
             if (scan(tx, "bank").isEmpty()) {
@@ -78,9 +79,9 @@ public final class BankAndLists {
         });
     }
 
-    /// Runs one transaction, during which the client may die.
+    /// Runs one random transaction, during which the client may be killed.
     ///
-    /// @throws AssertionError if it reads a wrong sum
+    /// @throws AssertionError if the transaction reads a wrong total balance
     public void runOne(TransactingClient client, RandomGenerator random) {
         TransactOptions chosen = random.nextInt(3) == 0 ? options.pessimistic() : options;
         long seed = random.nextLong();
@@ -190,10 +191,10 @@ public final class BankAndLists {
         return Stream.of(list.value().utf8().split(" ", -1)).map(Long::valueOf).toList();
     }
 
-    /// Reads all keys, when no transaction runs any more, and returns the number of dependencies
-    /// checked.
+    /// Checks the final state, and returns the number of dependencies checked. Call this when no
+    /// transaction is running any more.
     ///
-    /// @throws AssertionError that names an anomaly
+    /// @throws AssertionError if there is an anomaly, which the message names
     public long check(TransactingClient client) {
         audit(client);
         var lists = new TreeMap<String, List<Long>>();

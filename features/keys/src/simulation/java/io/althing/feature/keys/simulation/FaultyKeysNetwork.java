@@ -27,7 +27,8 @@ final class FaultyKeysNetwork implements KeysNetwork {
     private final TurnScheduler scheduler;
     private final RandomGenerator random;
 
-    /// The home is the first. The endpoint of a cluster is its position.
+    /// The clusters, with the home cluster first. The endpoint of a cluster is its index in this
+    /// list.
     private final List<StoreCluster> clusters;
 
     private boolean hasFaults;

@@ -29,7 +29,9 @@ public final class KeysRun {
     private static final long LEAP_MILLIS = 200_000;
     private static final long TICK_NANOS = 20_000_000;
 
-    /// @param endings the number of transactions by how they have ended
+    /// The statistics of one run.
+    ///
+    /// @param endings the number of transactions, by how they ended
     public record Summary(SortedMap<String, Long> endings, long moves, long dependencies) {}
 
     private final TurnScheduler scheduler = new TurnScheduler();
@@ -67,7 +69,9 @@ public final class KeysRun {
                                         : TransactOptions.Isolation.SERIALIZABLE));
     }
 
-    /// @throws AssertionError that names an anomaly
+    /// Runs the simulation with one seed.
+    ///
+    /// @throws AssertionError if there is an anomaly, which the message names
     public static Summary run(long seed) {
         var run = new KeysRun(seed);
         run.tick();
@@ -97,7 +101,7 @@ public final class KeysRun {
         }
         network.setFaults(false);
         admin.move(Bytes.of("a"), Bytes.of("b"), "c0", _ -> {});
-        // After this no request is on its way, and all deadlines have passed.
+        // After this pause and leap, no request is in flight, and all deadlines have passed.
         scheduler.pause(TimeUnit.SECONDS.toNanos(6));
         leapedMillis += LEAP_MILLIS;
         dependencies = workload.check(client);

@@ -6,11 +6,12 @@ import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The network of a client that dies before one of its requests, and sends nothing more. For one
-/// thread.
+/// A network wrapper that simulates a client being killed just before one of its requests, after
+/// which it sends nothing. Not thread-safe.
 
 public final class MortalNetwork implements KeysNetwork {
-    /// Passes all handlers of the SDK, as the end of a process would.
+    /// Thrown to kill the client. It is an `Error`, so it bypasses the SDK's exception handlers, as
+    /// the end of a process would.
     public static final class Killed extends Error {
         private static final long serialVersionUID = 1;
 
@@ -26,7 +27,7 @@ public final class MortalNetwork implements KeysNetwork {
         this.network = network;
     }
 
-    /// Starts the client again, for so many requests.
+    /// Restarts the client, and lets it send this many requests before it is killed.
     public void liveFor(long requests) {
         requestsLeft = requests;
     }

@@ -30,8 +30,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/// A simulated cluster: one log, and members whose stores apply it only when they have to, so that
-/// reads without the leader see old states. Raft itself is left to the other simulations.
+/// A simulated cluster with one log. Its members apply the log only when they must, so local reads
+/// can see stale states. Raft itself is covered by the other simulations.
 
 final class StoreCluster {
     private static final int MEMBERS = 2;
@@ -56,7 +56,7 @@ final class StoreCluster {
         return members.get(random.nextInt(MEMBERS)).methods;
     }
 
-    /// Does what the controller does.
+    /// Runs the clean-up if it is due, as the controller of a real cluster does.
     void cleanUp() {
         Replica leader = members.getFirst();
         leader.catchUp();
@@ -65,6 +65,8 @@ final class StoreCluster {
         }
     }
 
+    /// Checks the state of all members.
+    ///
     /// @throws AssertionError if the members differ, or an invariant is broken
     void check() {
         members.forEach(Replica::catchUp);

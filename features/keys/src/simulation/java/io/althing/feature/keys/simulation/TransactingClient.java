@@ -13,7 +13,9 @@ import java.util.function.Consumer;
 
 @FunctionalInterface
 public interface TransactingClient {
-    /// @throws MortalNetwork.Killed if the client dies in between
+    /// Runs a transaction.
+    ///
+    /// @throws MortalNetwork.Killed if the client is killed during the transaction
     void transact(TransactOptions options, Consumer<KeyTransaction> body);
 
     static TransactingClient of(KeysNetwork network, boolean isSharded) {

@@ -45,7 +45,8 @@ final class TurnScheduler {
         });
     }
 
-    /// Lets the others run until a future is complete. For actors.
+    /// Blocks the calling actor, and lets the other actors run until the future is complete. Only
+    /// actors may call this.
     void await(CompletableFuture<?> future) {
         var turn = new Semaphore(0);
         var _ = future.whenComplete((_, _) -> after(0, () -> {

@@ -56,7 +56,7 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
     private final StateAccess<KeysOperation> state;
     private final LongAdder conflicts = new LongAdder();
 
-    /// The conflicts since the last report.
+    /// The number of conflicts for each key since the last report to the log.
     @GuardedBy("itself")
     private final Map<KeyName, Long> unreported = new HashMap<>();
 
@@ -98,7 +98,7 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
         CompletableFuture<Boolean> ready = isApplied
                 ? CompletableFuture.completedFuture(true)
                 : state.read(caller, ReadPermission.ANY_USER, Consistency.LINEARIZABLE, _ -> true);
-        // The query limits the size of a page.
+        // No memory budget is needed, because the query limits the size of a page.
         return ready.thenCompose(_ -> MemberReplica.<CommandResult>ask(
                         reply -> member.readLocal(caller, query, MemoryBudget.UNBOUNDED, reply)))
                 .thenApply(CommandResult.Range.class::cast);
@@ -155,8 +155,8 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
         return CommitCall.commands(member, MessagingAccess.of(context), caller, effects.build());
     }
 
-    /// A refused commit changes nothing, so each member counts its conflicts, and reports them once
-    /// a second.
+    /// Counts a conflict on a key. A refused commit changes no state, so each member counts its own
+    /// conflicts and writes them to the log once a second.
     @Override
     public void conflicted(KeyName name) {
         conflicts.increment();
@@ -177,7 +177,7 @@ public final class MemberReplica implements KeysReplica, MetricsSource {
             unreported.forEach((name, count) -> counts.add(new KeysOperation.Conflicts(name, count)));
             unreported.clear();
         }
-        // A report that fails only makes the list of keys less exact.
+        // Ignore a failure, which only makes the conflict statistics less exact.
         var _ = state.write(Caller.of(User.ROOT), new KeysOperation.CountConflicts(counts), KeysResponse.class);
     }
 
