@@ -48,9 +48,9 @@ final class SchemaKeywords implements EvaluatorFactory {
     public Optional<Evaluator> create(SchemaParsingContext context, String keyword, JsonNode rule) {
         Optional<Evaluator> evaluator;
         if (keyword.equals("pattern") && rule.isString()) {
-            evaluator = Optional.of(new OfText(rule));
+            evaluator = Optional.of(new PatternEvaluator(rule));
         } else if (keyword.equals("patternProperties") && rule.isObject()) {
-            evaluator = Optional.of(new OfNames(context, rule));
+            evaluator = Optional.of(new PatternPropertiesEvaluator(context, rule));
         } else {
             evaluator = context.getDialect().getEvaluatorFactory().create(context, keyword, rule);
         }
@@ -112,10 +112,10 @@ final class SchemaKeywords implements EvaluatorFactory {
         }
     }
 
-    private final class OfText implements Evaluator {
+    private final class PatternEvaluator implements Evaluator {
         private final Regex pattern;
 
-        OfText(JsonNode rule) {
+        PatternEvaluator(JsonNode rule) {
             this.pattern = regex(rule.asString());
         }
 
@@ -127,11 +127,11 @@ final class SchemaKeywords implements EvaluatorFactory {
         }
     }
 
-    private final class OfNames implements Evaluator {
+    private final class PatternPropertiesEvaluator implements Evaluator {
         /// The URI of the subschema for each pattern of member names.
         private final Map<Regex, String> rules = new LinkedHashMap<>();
 
-        OfNames(SchemaParsingContext context, JsonNode all) {
+        PatternPropertiesEvaluator(SchemaParsingContext context, JsonNode all) {
             all.asObject().forEach((name, rule) -> rules.put(regex(name), context.getAbsoluteUri(rule)));
         }
 

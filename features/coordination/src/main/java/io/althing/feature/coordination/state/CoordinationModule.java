@@ -50,16 +50,16 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
                 SESSIONS.put(keys, session, new SessionDescription(delay, label, user));
                 yield new CoordinationResponse.Done();
             }
-            case CoordinationRequest.Acquire ask -> lockManager.acquire(ask);
-            case CoordinationRequest.Release ask -> lockManager.release(ask);
-            case CoordinationRequest.Cancel ask -> lockManager.cancel(ask);
-            case CoordinationRequest.Proclaim ask -> lockManager.proclaim(ask);
+            case CoordinationRequest.Acquire operation -> lockManager.acquire(operation);
+            case CoordinationRequest.Release operation -> lockManager.release(operation);
+            case CoordinationRequest.Cancel operation -> lockManager.cancel(operation);
+            case CoordinationRequest.Proclaim operation -> lockManager.proclaim(operation);
             case CoordinationRequest.ResizeSemaphore(var semaphore) -> lockManager.resize(semaphore);
-            case CoordinationRequest.ForceRelease ask -> lockManager.forceRelease(ask);
-            case CoordinationRequest.ChangeCounter ask -> Counters.change(ask, keys);
-            case CoordinationRequest.TakePermits ask -> RateLimits.take(ask, keys.timeMillis(), keys);
-            case CoordinationRequest.AcquireWorkerNumber ask -> WorkerNumbers.acquire(ask, keys);
-            case CoordinationRequest.RenewWorkerNumber ask -> WorkerNumbers.renew(ask, keys);
+            case CoordinationRequest.ForceRelease operation -> lockManager.forceRelease(operation);
+            case CoordinationRequest.ChangeCounter operation -> Counters.change(operation, keys);
+            case CoordinationRequest.TakePermits operation -> RateLimits.take(operation, keys.timeMillis(), keys);
+            case CoordinationRequest.AcquireWorkerNumber operation -> WorkerNumbers.acquire(operation, keys);
+            case CoordinationRequest.RenewWorkerNumber operation -> WorkerNumbers.renew(operation, keys);
         };
     }
 
@@ -67,13 +67,15 @@ public final class CoordinationModule extends TypedStateMachine<CoordinationRequ
     /// session.
     private static long sessionOf(CoordinationRequest request) {
         return switch (request) {
-            case CoordinationRequest.DescribeSession ask -> ask.session();
-            case CoordinationRequest.Acquire ask -> ask.ownerId().session();
-            case CoordinationRequest.Release ask -> ask.ownerId().session();
-            case CoordinationRequest.Cancel ask -> ask.ownerId().session();
-            case CoordinationRequest.Proclaim ask -> ask.ownerId().session();
-            case CoordinationRequest.AcquireWorkerNumber ask -> ask.ownerId().session();
-            case CoordinationRequest.RenewWorkerNumber ask -> ask.ownerId().session();
+            case CoordinationRequest.DescribeSession operation -> operation.session();
+            case CoordinationRequest.Acquire operation -> operation.ownerId().session();
+            case CoordinationRequest.Release operation -> operation.ownerId().session();
+            case CoordinationRequest.Cancel operation -> operation.ownerId().session();
+            case CoordinationRequest.Proclaim operation -> operation.ownerId().session();
+            case CoordinationRequest.AcquireWorkerNumber operation ->
+                operation.ownerId().session();
+            case CoordinationRequest.RenewWorkerNumber operation ->
+                operation.ownerId().session();
             case CoordinationRequest.ResizeSemaphore _,
                     CoordinationRequest.ForceRelease _,
                     CoordinationRequest.ChangeCounter _,

@@ -74,13 +74,17 @@ public final class CoordinationQueries {
         }
         var inLine = new ArrayList<QueuedOwner>();
         for (OwnerId who : QUEUES.where(resource).values(keys, limit)) {
-            if (WAITS.get(keys, who) instanceof QueuedRequest(long place, var ask)) {
-                int units = ask.resources().stream()
+            if (WAITS.get(keys, who) instanceof QueuedRequest(long place, var operation)) {
+                int units = operation.resources().stream()
                         .filter(each -> each.id().equals(resource))
                         .mapToInt(ResourceRequest::units)
                         .sum();
                 inLine.add(new QueuedOwner(
-                        who, place, ask.request(), units, ask.options().priority()));
+                        who,
+                        place,
+                        operation.request(),
+                        units,
+                        operation.options().priority()));
             }
         }
         int permits = resource.resourceType().isSized() ? usage.capacity() : 0;
@@ -89,12 +93,14 @@ public final class CoordinationQueries {
 
     /// Returns whether the request, if it were applied now, would have to wait behind at least
     /// `others` requests.
-    public boolean mustWaitBehind(CoordinationRequest.Acquire ask, int others) {
-        if (!ask.options().waits() || ask.options().barges() || ask.options().priority() != 0) {
+    public boolean mustWaitBehind(CoordinationRequest.Acquire operation, int others) {
+        if (!operation.options().waits()
+                || operation.options().barges()
+                || operation.options().priority() != 0) {
             return false;
         }
-        return ask.resources().stream()
-                .anyMatch(each -> usage(each.id()).waiting() >= others && hold(each.id(), ask.ownerId()) == null);
+        return operation.resources().stream()
+                .anyMatch(each -> usage(each.id()).waiting() >= others && hold(each.id(), operation.ownerId()) == null);
     }
 
     /// The total numbers of sessions, holds, waiting owners, counters and worker numbers.
@@ -126,18 +132,18 @@ public final class CoordinationQueries {
 
     /// Returns the current outcome of a request that had to wait: a [CoordinationResponse], or a
     /// refusal if its session has ended.
-    public ModuleResponse outcome(CoordinationRequest.Acquire ask) {
-        var queued = WAITS.get(keys, ask.ownerId());
-        if (queued != null && queued.ask().request() == ask.request()) {
+    public ModuleResponse outcome(CoordinationRequest.Acquire operation) {
+        var queued = WAITS.get(keys, operation.ownerId());
+        if (queued != null && queued.ask().request() == operation.request()) {
             return new CoordinationResponse.Waiting(queued.place());
         }
-        var granted = granted(ask.ownerId(), ask.request(), ask.resources());
+        var granted = granted(operation.ownerId(), operation.request(), operation.resources());
         if (granted != null) {
             return granted;
         }
-        return keys.hasLease(ask.ownerId().session())
+        return keys.hasLease(operation.ownerId().session())
                 ? new CoordinationResponse.Cancelled()
-                : Rejections.sessionLost(ask.ownerId().session()).refusal();
+                : Rejections.sessionLost(operation.ownerId().session()).refusal();
     }
 
     /// Returns the label of a session; empty if it has none or does not exist.

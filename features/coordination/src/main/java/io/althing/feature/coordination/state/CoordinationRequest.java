@@ -199,7 +199,7 @@ public sealed interface CoordinationRequest extends Validated {
     ///
     /// @param limit the exclusive upper bound of the worker number
     record AcquireWorkerNumber(OwnerId ownerId, Bytes pool, int limit) implements CoordinationRequest {
-        @Limit(of = "permits of a semaphore")
+        @Limit(of = "worker numbers of a pool")
         public static final int LIMIT_MAX = 1 << 16;
 
         @Override

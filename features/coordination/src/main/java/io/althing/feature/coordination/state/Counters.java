@@ -55,27 +55,28 @@ public final class Counters {
         return Objects.requireNonNullElse(COUNTERS.get(keys, name), Counter.NEW);
     }
 
-    static CoordinationResponse change(CoordinationRequest.ChangeCounter ask, Workspace keys) {
-        var counter = read(keys, ask.name());
-        var past = counter.past(ask.request());
+    static CoordinationResponse change(CoordinationRequest.ChangeCounter operation, Workspace keys) {
+        var counter = read(keys, operation.name());
+        var past = counter.past(operation.request());
         if (past != null) {
             return new CoordinationResponse.CounterChanged(past.before, past.after, true);
         }
         long before = counter.number;
-        if (ask.counterChange() == CoordinationRequest.CounterChange.COMPARE_AND_SET && before != ask.expected()) {
+        if (operation.counterChange() == CoordinationRequest.CounterChange.COMPARE_AND_SET
+                && before != operation.expected()) {
             return new CoordinationResponse.CounterChanged(before, before, false);
         }
         long after;
         try {
-            after = switch (ask.counterChange()) {
-                case ADD -> Math.addExact(before, ask.operand());
-                case SET, COMPARE_AND_SET -> ask.operand();
-                case COUNT_DOWN -> before <= 0 ? before : Math.max(0, Math.subtractExact(before, ask.operand()));
+            after = switch (operation.counterChange()) {
+                case ADD -> Math.addExact(before, operation.operand());
+                case SET, COMPARE_AND_SET -> operation.operand();
+                case COUNT_DOWN -> before <= 0 ? before : Math.max(0, Math.subtractExact(before, operation.operand()));
             };
         } catch (ArithmeticException _) {
-            throw Rejections.outOfRange(ask.name(), before, ask.operand());
+            throw Rejections.outOfRange(operation.name(), before, operation.operand());
         }
-        COUNTERS.put(keys, ask.name(), counter.changed(ask.request(), after));
+        COUNTERS.put(keys, operation.name(), counter.changed(operation.request(), after));
         return new CoordinationResponse.CounterChanged(before, after, true);
     }
 }

@@ -29,9 +29,9 @@ record ForcedReleases(List<CoordinationRequest.ForceRelease> releases) {
         return Objects.requireNonNullElse(FORCED_RELEASES.get(keys, session), new ForcedReleases(List.of()));
     }
 
-    ForcedReleases with(CoordinationRequest.ForceRelease ask) {
+    ForcedReleases with(CoordinationRequest.ForceRelease operation) {
         var all = new ArrayList<>(releases);
-        all.add(ask);
+        all.add(operation);
         return new ForcedReleases(all.subList(Math.max(0, all.size() - RELEASES_MAX), all.size()));
     }
 

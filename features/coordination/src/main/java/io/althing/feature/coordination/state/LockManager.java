@@ -57,41 +57,42 @@ final class LockManager {
         this.queries = new CoordinationQueries(keys);
     }
 
-    CoordinationResponse acquire(Acquire ask) {
-        if (!isSession(ask.ownerId().session())) {
-            throw Rejections.sessionLost(ask.ownerId().session());
+    CoordinationResponse acquire(Acquire operation) {
+        if (!isSession(operation.ownerId().session())) {
+            throw Rejections.sessionLost(operation.ownerId().session());
         }
-        Long cancelled = CANCELLED.get(keys, ask.ownerId());
-        if (cancelled != null && cancelled == ask.request()) {
+        Long cancelled = CANCELLED.get(keys, operation.ownerId());
+        if (cancelled != null && cancelled == operation.request()) {
             return new CoordinationResponse.Cancelled();
         }
-        var queued = WAITS.get(keys, ask.ownerId());
-        if (queued != null && queued.ask().request() == ask.request()) {
-            requireRepetition(queued.ask().resources().equals(ask.resources()));
+        var queued = WAITS.get(keys, operation.ownerId());
+        if (queued != null && queued.ask().request() == operation.request()) {
+            requireRepetition(queued.ask().resources().equals(operation.resources()));
             return new CoordinationResponse.Waiting(queued.place());
         }
-        var already = queries.granted(ask.ownerId(), ask.request(), ask.resources());
+        var already = queries.granted(operation.ownerId(), operation.request(), operation.resources());
         if (already != null) {
-            requireRepetition(ask.resources().stream()
-                    .allMatch(each ->
-                            queries.hold(each.id(), ask.ownerId()) instanceof ResourceHold hold && hold.has(each)));
+            requireRepetition(operation.resources().stream()
+                    .allMatch(each -> queries.hold(each.id(), operation.ownerId()) instanceof ResourceHold hold
+                            && hold.has(each)));
             return already;
         }
-        ask.resources().forEach(wanted -> requirePossible(wanted, ask));
-        SessionSize.require(keys, ask.ownerId().session(), ask.resources().size());
-        if (ask.resources().size() > 1) {
+        operation.resources().forEach(wanted -> requirePossible(wanted, operation));
+        SessionSize.require(
+                keys, operation.ownerId().session(), operation.resources().size());
+        if (operation.resources().size() > 1) {
             // If this is a retry and some resources were released by force, release the rest and start again.
-            releaseRest(ask.ownerId(), ask.request(), ask.resources());
+            releaseRest(operation.ownerId(), operation.request(), operation.resources());
         }
         if (queued != null) {
             // An owner has one request at a time, so the earlier one is cancelled.
             dequeue(queued);
             grantWaiting();
         }
-        if (canGrant(ask, false)) {
-            return grant(ask);
+        if (canGrant(operation, false)) {
+            return grant(operation);
         }
-        return ask.options().waits() ? enqueue(ask) : new CoordinationResponse.Busy();
+        return operation.options().waits() ? enqueue(operation) : new CoordinationResponse.Busy();
     }
 
     /// Rejects a request that reuses the number of a different request. Otherwise an owner could be
@@ -107,11 +108,11 @@ final class LockManager {
         return keys.hasLease(lease) && TIMERS.row(keys, lease) == null;
     }
 
-    private void requirePossible(ResourceRequest wanted, Acquire ask) {
-        ResourceUsage usage = usageOrNew(wanted, ask);
+    private void requirePossible(ResourceRequest wanted, Acquire operation) {
+        ResourceUsage usage = usageOrNew(wanted, operation);
         if (wanted.resourceType().isSized()) {
             int permits = usage.capacity();
-            int expected = ask.options().permits();
+            int expected = operation.options().permits();
             if (permits == 0) {
                 throw Rejections.semaphoreNotFound(wanted.id());
             }
@@ -119,7 +120,7 @@ final class LockManager {
                 throw Rejections.permitsMismatch(wanted, expected, permits);
             }
         }
-        var hold = queries.hold(wanted.id(), ask.ownerId());
+        var hold = queries.hold(wanted.id(), operation.ownerId());
         if (wanted.isExclusive() && hold != null && hold.exclusive() == 0) {
             throw Rejections.noUpgrade(wanted.id());
         }
@@ -128,55 +129,57 @@ final class LockManager {
         }
     }
 
-    private boolean canGrant(Acquire ask, boolean isQueued) {
-        for (ResourceRequest wanted : ask.resources()) {
-            if (wanted.resourceType().isReentrant() && queries.hold(wanted.id(), ask.ownerId()) != null) {
+    private boolean canGrant(Acquire operation, boolean isQueued) {
+        for (ResourceRequest wanted : operation.resources()) {
+            if (wanted.resourceType().isReentrant() && queries.hold(wanted.id(), operation.ownerId()) != null) {
                 continue;
             }
-            ResourceUsage usage = usageOrNew(wanted, ask);
+            ResourceUsage usage = usageOrNew(wanted, operation);
             if (wanted.resourceType() != ResourceType.BARRIER && !usage.canHold(wanted.units())) {
                 return false;
             }
-            boolean mayEnter = usage.waiting() == 0 || ask.options().barges();
-            if (isQueued ? !ask.ownerId().equals(firstOwner(wanted.id())) : !mayEnter) {
+            boolean mayEnter = usage.waiting() == 0 || operation.options().barges();
+            if (isQueued ? !operation.ownerId().equals(firstOwner(wanted.id())) : !mayEnter) {
                 return false;
             }
         }
         return true;
     }
 
-    private CoordinationResponse grant(Acquire ask) {
-        boolean needsTimer = ask.options().holdSeconds() != 0
-                && ask.resources().stream().anyMatch(each -> queries.hold(each.id(), ask.ownerId()) == null);
-        long timer =
-                needsTimer ? keys.grantLease(Duration.ofSeconds(ask.options().holdSeconds())) : 0;
+    private CoordinationResponse grant(Acquire operation) {
+        boolean needsTimer = operation.options().holdSeconds() != 0
+                && operation.resources().stream()
+                        .anyMatch(each -> queries.hold(each.id(), operation.ownerId()) == null);
+        long timer = needsTimer
+                ? keys.grantLease(Duration.ofSeconds(operation.options().holdSeconds()))
+                : 0;
         var tokens = new ArrayList<Long>();
-        for (ResourceRequest wanted : ask.resources()) {
-            var before = queries.hold(wanted.id(), ask.ownerId());
-            var none = new ResourceHold(keys.nextRevision(), 0, 0, 0, timer, ask.value());
-            var after = (before == null ? none : before).with(wanted, ask.request());
-            putHold(wanted.id(), ask.ownerId(), usageOrNew(wanted, ask), before, after);
+        for (ResourceRequest wanted : operation.resources()) {
+            var before = queries.hold(wanted.id(), operation.ownerId());
+            var none = new ResourceHold(keys.nextRevision(), 0, 0, 0, timer, operation.value());
+            var after = (before == null ? none : before).with(wanted, operation.request());
+            putHold(wanted.id(), operation.ownerId(), usageOrNew(wanted, operation), before, after);
             tokens.add(after.token());
         }
         if (timer != 0) {
-            TIMERS.put(keys, timer, ask);
+            TIMERS.put(keys, timer, operation);
         }
         return new CoordinationResponse.Granted(tokens);
     }
 
-    private CoordinationResponse enqueue(Acquire ask) {
-        var queued = new QueuedRequest(keys.nextRevision(), ask);
-        WAITS.put(keys, ask.ownerId(), queued);
-        for (ResourceRequest wanted : ask.resources()) {
-            QUEUES.put(keys, queued.keyIn(wanted.id()), ask.ownerId());
-            putUsage(wanted.id(), usageOrNew(wanted, ask).withWaiting(1));
+    private CoordinationResponse enqueue(Acquire operation) {
+        var queued = new QueuedRequest(keys.nextRevision(), operation);
+        WAITS.put(keys, operation.ownerId(), queued);
+        for (ResourceRequest wanted : operation.resources()) {
+            QUEUES.put(keys, queued.keyIn(wanted.id()), operation.ownerId());
+            putUsage(wanted.id(), usageOrNew(wanted, operation).withWaiting(1));
         }
-        if (ask.options().priority() != 0) {
+        if (operation.options().priority() != 0) {
             // The new request may be grantable now, if it has overtaken a request that waits for more units.
-            ask.resources().forEach(each -> changed.add(each.id()));
+            operation.resources().forEach(each -> changed.add(each.id()));
             grantWaiting();
         }
-        var granted = queries.granted(ask.ownerId(), ask.request(), ask.resources());
+        var granted = queries.granted(operation.ownerId(), operation.request(), operation.resources());
         return granted == null ? new CoordinationResponse.Waiting(queued.place()) : granted;
     }
 
@@ -210,19 +213,19 @@ final class LockManager {
         return first == null ? null : first.value();
     }
 
-    CoordinationResponse release(CoordinationRequest.Release ask) {
+    CoordinationResponse release(CoordinationRequest.Release operation) {
         boolean isHeld = false;
-        for (ResourceRequest each : ask.resources()) {
-            var hold = queries.hold(each.id(), ask.ownerId());
-            if (hold == null && !ask.isRetry()) {
-                Rejections.requireSession(keys, ask.ownerId().session());
+        for (ResourceRequest each : operation.resources()) {
+            var hold = queries.hold(each.id(), operation.ownerId());
+            if (hold == null && !operation.isRetry()) {
+                Rejections.requireSession(keys, operation.ownerId().session());
                 throw Rejections.notHeld(each.id());
             }
-            if (hold != null && hold.request() != ask.request()) {
+            if (hold != null && hold.request() != operation.request()) {
                 if (!hold.has(each)) {
                     throw Rejections.holdMismatch(each.id());
                 }
-                hold = reduce(each.id(), ask.ownerId(), hold, hold.without(each, ask.request()));
+                hold = reduce(each.id(), operation.ownerId(), hold, hold.without(each, operation.request()));
             }
             isHeld |= hold != null && hold.units() > 0;
         }
@@ -255,41 +258,42 @@ final class LockManager {
 
     /// Cancels the timer of a hold time, unless one of the timer's resources is still held.
     private void stopTimer(long timer) {
-        Acquire ask = TIMERS.get(keys, timer);
-        if (ask != null && ask.resources().stream().allMatch(each -> timedHold(each, ask, timer) == null)) {
+        Acquire operation = TIMERS.get(keys, timer);
+        if (operation != null
+                && operation.resources().stream().allMatch(each -> timedHold(each, operation, timer) == null)) {
             TIMERS.delete(keys, timer);
             keys.endLease(timer);
         }
     }
 
-    private @Nullable ResourceHold timedHold(ResourceRequest resource, Acquire ask, long timer) {
-        var hold = queries.hold(resource.id(), ask.ownerId());
+    private @Nullable ResourceHold timedHold(ResourceRequest resource, Acquire operation, long timer) {
+        var hold = queries.hold(resource.id(), operation.ownerId());
         return hold != null && hold.timer() == timer ? hold : null;
     }
 
-    CoordinationResponse cancel(CoordinationRequest.Cancel ask) {
-        var queued = WAITS.get(keys, ask.ownerId());
+    CoordinationResponse cancel(CoordinationRequest.Cancel operation) {
+        var queued = WAITS.get(keys, operation.ownerId());
         if (queued != null
-                && queued.ask().request() == ask.request()
-                && queued.ask().names().equals(ask.names())) {
+                && queued.ask().request() == operation.request()
+                && queued.ask().names().equals(operation.names())) {
             dequeue(queued);
             grantWaiting();
-            return cancelled(ask);
+            return cancelled(operation);
         }
-        var granted = queries.granted(ask.ownerId(), ask.request(), ask.resources());
-        if (granted != null && !ask.releasesIfGranted()) {
+        var granted = queries.granted(operation.ownerId(), operation.request(), operation.resources());
+        if (granted != null && !operation.releasesIfGranted()) {
             return granted;
         }
-        releaseRest(ask.ownerId(), ask.request(), ask.resources());
-        return cancelled(ask);
+        releaseRest(operation.ownerId(), operation.request(), operation.resources());
+        return cancelled(operation);
     }
 
     /// Records the cancellation and returns its response. The cancelled request may still arrive
     /// later, and must not be executed then.
-    private CoordinationResponse cancelled(CoordinationRequest.Cancel ask) {
-        long session = ask.ownerId().session();
+    private CoordinationResponse cancelled(CoordinationRequest.Cancel operation) {
+        long session = operation.ownerId().session();
         if (isSession(session)) {
-            CANCELLED.put(keys, ask.ownerId(), ask.request());
+            CANCELLED.put(keys, operation.ownerId(), operation.request());
             var all = CANCELLED.where(session).rows(keys, CANCELLED_MAX + 1);
             if (all.size() > CANCELLED_MAX) {
                 var oldest = all.stream().min(Comparator.comparingLong(Row::modRevision));
@@ -299,14 +303,14 @@ final class LockManager {
         return new CoordinationResponse.Cancelled();
     }
 
-    CoordinationResponse proclaim(CoordinationRequest.Proclaim ask) {
-        var key = new HoldKey(new ResourceId(ResourceType.ELECTION, ask.election()), ask.ownerId());
+    CoordinationResponse proclaim(CoordinationRequest.Proclaim operation) {
+        var key = new HoldKey(new ResourceId(ResourceType.ELECTION, operation.election()), operation.ownerId());
         var hold = HOLDS.get(keys, key);
         if (hold == null) {
-            Rejections.requireSession(keys, ask.ownerId().session());
+            Rejections.requireSession(keys, operation.ownerId().session());
             throw Rejections.notHeld(key.resource());
         }
-        HOLDS.put(keys, key, hold.withValue(ask.value()));
+        HOLDS.put(keys, key, hold.withValue(operation.value()));
         return new CoordinationResponse.Done();
     }
 
@@ -317,14 +321,14 @@ final class LockManager {
         return new CoordinationResponse.Done();
     }
 
-    CoordinationResponse forceRelease(CoordinationRequest.ForceRelease ask) {
-        var hold = queries.hold(ask.resource(), ask.ownerId());
-        if (hold == null || hold.token() != ask.token()) {
-            throw Rejections.notHeldBy(ask.resource(), ask.token());
+    CoordinationResponse forceRelease(CoordinationRequest.ForceRelease operation) {
+        var hold = queries.hold(operation.resource(), operation.ownerId());
+        if (hold == null || hold.token() != operation.token()) {
+            throw Rejections.notHeldBy(operation.resource(), operation.token());
         }
-        releaseAll(ask.resource(), ask.ownerId(), hold);
-        long session = ask.ownerId().session();
-        FORCED_RELEASES.put(keys, session, ForcedReleases.of(keys, session).with(ask));
+        releaseAll(operation.resource(), operation.ownerId(), hold);
+        long session = operation.ownerId().session();
+        FORCED_RELEASES.put(keys, session, ForcedReleases.of(keys, session).with(operation));
         grantWaiting();
         return new CoordinationResponse.Done();
     }
@@ -344,11 +348,11 @@ final class LockManager {
         grantWaiting();
     }
 
-    private void holdExpired(long timer, Acquire ask) {
+    private void holdExpired(long timer, Acquire operation) {
         TIMERS.delete(keys, timer);
-        for (ResourceRequest each : ask.resources()) {
-            if (timedHold(each, ask, timer) instanceof ResourceHold hold) {
-                releaseAll(each.id(), ask.ownerId(), hold);
+        for (ResourceRequest each : operation.resources()) {
+            if (timedHold(each, operation, timer) instanceof ResourceHold hold) {
+                releaseAll(each.id(), operation.ownerId(), hold);
             }
         }
     }
@@ -359,7 +363,7 @@ final class LockManager {
         var description = SESSIONS.get(keys, session);
         long delaySeconds = description == null || !isExpiry ? 0 : description.lockDelaySeconds();
         // During the lock delay, a new lease that no client renews takes over the session's holds.
-        long heir = delaySeconds > 0 && !held.isEmpty() ? keys.grantLease(Duration.ofSeconds(delaySeconds)) : 0;
+        long delayLease = delaySeconds > 0 && !held.isEmpty() ? keys.grantLease(Duration.ofSeconds(delaySeconds)) : 0;
         for (SessionHold each : held) {
             var hold = Objects.requireNonNull(queries.hold(each.resource(), each.ownerId()));
             if (hold.timer() != 0) {
@@ -368,9 +372,9 @@ final class LockManager {
                 keys.endLease(hold.timer());
             }
             releaseAll(each.resource(), each.ownerId(), hold);
-            if (heir != 0) {
-                var its = new OwnerId(heir, each.owner());
-                putHold(each.resource(), its, queries.usage(each.resource()), null, hold.withoutTimer());
+            if (delayLease != 0) {
+                var delayOwner = new OwnerId(delayLease, each.owner());
+                putHold(each.resource(), delayOwner, queries.usage(each.resource()), null, hold.withoutTimer());
             }
         }
         CANCELLED.where(session).delete(keys, Integer.MAX_VALUE);
@@ -380,9 +384,9 @@ final class LockManager {
 
     /// Returns the stored usage of a resource. If the resource is not stored, returns the usage of
     /// a free resource with the size that the request would create it with.
-    private ResourceUsage usageOrNew(ResourceRequest wanted, Acquire ask) {
+    private ResourceUsage usageOrNew(ResourceRequest wanted, Acquire operation) {
         var known = RESOURCES.get(keys, wanted.id());
-        int capacity = wanted.resourceType().isSized() ? ask.options().permits() : ResourceRequest.ALL;
+        int capacity = wanted.resourceType().isSized() ? operation.options().permits() : ResourceRequest.ALL;
         return known == null ? ResourceUsage.FREE.withCapacity(capacity) : known;
     }
 

@@ -26,8 +26,8 @@ final class RateLimits {
 
     private RateLimits() {}
 
-    static CoordinationResponse take(CoordinationRequest.TakePermits ask, long nowMillis, Workspace keys) {
-        var rate = ask.rate();
+    static CoordinationResponse take(CoordinationRequest.TakePermits operation, long nowMillis, Workspace keys) {
+        var rate = operation.rate();
         // Floating-point results are the same on every machine (JEP 306).
         double intervalMicros = rate.periodMillis() * (double) MICROS_PER_MILLI / rate.permits();
         long nowMicros = Math.multiplyExact(nowMillis, MICROS_PER_MILLI);
@@ -35,20 +35,21 @@ final class RateLimits {
         // burst of one allows one permit.
         long burstMicros = Math.clamp(
                 (long) Math.ceil(intervalMicros * rate.burst()), 1, Long.MAX_VALUE - nowMicros - ROUNDING_MICROS);
-        long known = Objects.requireNonNullElse(RATES.get(keys, ask.name()), nowMicros);
+        long known = Objects.requireNonNullElse(RATES.get(keys, operation.name()), nowMicros);
         long backMicros = known - (nowMicros + burstMicros);
         boolean isMistaken = backMicros > SKEW_MICROS;
         long full = isMistaken ? nowMicros + burstMicros : Math.max(known, nowMicros);
         long left = (long) Math.floor((burstMicros - (full - nowMicros)) / intervalMicros);
-        long granted = Math.clamp(left, 0L, ask.wanted());
+        long granted = Math.clamp(left, 0L, operation.wanted());
         if (granted > 0) {
             full += Math.max(1, Math.round(granted * intervalMicros));
         }
         if (granted > 0 || full < known) {
-            RATES.put(keys, ask.name(), full);
+            RATES.put(keys, operation.name(), full);
         }
         double waitMicros = full + intervalMicros - burstMicros - nowMicros;
-        long waitMillis = granted == ask.wanted() ? 0 : Math.max(1, (long) Math.ceil(waitMicros / MICROS_PER_MILLI));
+        long waitMillis =
+                granted == operation.wanted() ? 0 : Math.max(1, (long) Math.ceil(waitMicros / MICROS_PER_MILLI));
         return new CoordinationResponse.PermitsTaken(granted, waitMillis);
     }
 }

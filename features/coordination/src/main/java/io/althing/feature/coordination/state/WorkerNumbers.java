@@ -21,43 +21,43 @@ final class WorkerNumbers {
 
     private WorkerNumbers() {}
 
-    static CoordinationResponse acquire(CoordinationRequest.AcquireWorkerNumber ask, Workspace keys) {
-        Rejections.requireSession(keys, ask.ownerId().session());
+    static CoordinationResponse acquire(CoordinationRequest.AcquireWorkerNumber operation, Workspace keys) {
+        Rejections.requireSession(keys, operation.ownerId().session());
         int unused = 0;
         int free = -1;
         long freeReserved = Long.MAX_VALUE;
-        for (var row : WORKERS.where(ask.pool()).rows(keys, ask.limit())) {
+        for (var row : WORKERS.where(operation.pool()).rows(keys, operation.limit())) {
             int number = row.key().number();
             Worker worker = row.value();
-            if (ask.ownerId().equals(worker.ownerId)) {
+            if (operation.ownerId().equals(worker.ownerId)) {
                 return new CoordinationResponse.WorkerNumberGranted(number, worker.reservedMillis);
             }
             unused += number == unused ? 1 : 0;
             // Prefer the free number with the earliest reserved time, which has most likely passed on every clock.
-            if (worker.ownerId == null && number < ask.limit() && worker.reservedMillis < freeReserved) {
+            if (worker.ownerId == null && number < operation.limit() && worker.reservedMillis < freeReserved) {
                 free = number;
                 freeReserved = worker.reservedMillis;
             }
         }
-        SessionSize.require(keys, ask.ownerId().session(), 1);
-        if (unused < ask.limit()) {
-            return put(keys, new WorkerKey(ask.pool(), unused), ask.ownerId(), 0);
+        SessionSize.require(keys, operation.ownerId().session(), 1);
+        if (unused < operation.limit()) {
+            return put(keys, new WorkerKey(operation.pool(), unused), operation.ownerId(), 0);
         }
         if (free < 0) {
-            throw Rejections.exhausted(ask.pool(), ask.limit());
+            throw Rejections.exhausted(operation.pool(), operation.limit());
         }
-        return put(keys, new WorkerKey(ask.pool(), free), ask.ownerId(), freeReserved);
+        return put(keys, new WorkerKey(operation.pool(), free), operation.ownerId(), freeReserved);
     }
 
-    static CoordinationResponse renew(CoordinationRequest.RenewWorkerNumber ask, Workspace keys) {
-        var key = new WorkerKey(ask.pool(), ask.number());
+    static CoordinationResponse renew(CoordinationRequest.RenewWorkerNumber operation, Workspace keys) {
+        var key = new WorkerKey(operation.pool(), operation.number());
         Worker worker = WORKERS.get(keys, key);
-        if (worker == null || !ask.ownerId().equals(worker.ownerId)) {
-            Rejections.requireSession(keys, ask.ownerId().session());
-            throw Rejections.notTaken(ask.pool(), ask.number());
+        if (worker == null || !operation.ownerId().equals(worker.ownerId)) {
+            Rejections.requireSession(keys, operation.ownerId().session());
+            throw Rejections.notTaken(operation.pool(), operation.number());
         }
-        long reserved = Math.max(worker.reservedMillis, ask.untilMillis());
-        return put(keys, key, ask.isRelease() ? null : ask.ownerId(), reserved);
+        long reserved = Math.max(worker.reservedMillis, operation.untilMillis());
+        return put(keys, key, operation.isRelease() ? null : operation.ownerId(), reserved);
     }
 
     static void sessionEnded(long session, Workspace keys) {

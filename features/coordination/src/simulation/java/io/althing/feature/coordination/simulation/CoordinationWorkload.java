@@ -124,7 +124,7 @@ public final class CoordinationWorkload implements Workload {
         void begin() {
             keepAlive();
             if (random.nextInt(3) == 0) {
-                ask(
+                send(
                         new CoordinationRequest.DescribeSession(who.session(), random.nextLong(3), ""),
                         (coordinationResponse, revision) -> acquire());
             } else {
@@ -168,19 +168,19 @@ public final class CoordinationWorkload implements Workload {
 
         /// Sends the request, and retries it until there is a response. The retries must not take
         /// effect a second time.
-        private void ask(CoordinationRequest coordinationRequest, Then then) {
+        private void send(CoordinationRequest coordinationRequest, Then then) {
             SimMember member = recorder.anyMember(random).orElse(null);
             if (member == null) {
-                later(SECOND / 5, () -> ask(coordinationRequest, then));
+                later(SECOND / 5, () -> send(coordinationRequest, then));
                 return;
             }
-            boolean goesAlong =
+            boolean isDeferred =
                     coordinationRequest instanceof CoordinationRequest.Acquire acquire && acquire.request() % 3 == 0;
             recorder.write(
                     client,
                     member,
                     CoordinationModule.MACHINE.command(coordinationRequest),
-                    goesAlong,
+                    isDeferred,
                     List.of(),
                     recordedCall -> {
                         if (isOver) {
@@ -189,7 +189,7 @@ public final class CoordinationWorkload implements Workload {
                         if (recordedCall.result() instanceof CommandResult.ModuleResult moduleResult) {
                             then.next(moduleResult.response(), moduleResult.revision());
                         } else {
-                            later(random.nextLong(SECOND / 5), () -> ask(retry(coordinationRequest), then));
+                            later(random.nextLong(SECOND / 5), () -> send(retry(coordinationRequest), then));
                         }
                     });
         }
@@ -206,9 +206,9 @@ public final class CoordinationWorkload implements Workload {
             long holdSeconds = random.nextInt(5) == 0 ? random.nextLong(1, 3) : 0;
             CoordinationRequest.AcquireOptions acquireOptions =
                     new CoordinationRequest.AcquireOptions(waits, false, 0, holdSeconds, 0);
-            CoordinationRequest.Acquire ask =
+            CoordinationRequest.Acquire operation =
                     new CoordinationRequest.Acquire(who, ++lastRequest, parts(), sized(acquireOptions), Bytes.EMPTY);
-            ask(ask, (coordinationResponse, revision) -> acquired(ask, coordinationResponse));
+            send(operation, (coordinationResponse, revision) -> acquired(operation, coordinationResponse));
         }
 
         /// Returns the options with the semaphore's number of permits, because any request may be
@@ -237,10 +237,10 @@ public final class CoordinationWorkload implements Workload {
             return resourceRequests.isEmpty() ? List.of(RESOURCES.getFirst()) : resourceRequests;
         }
 
-        private void acquired(CoordinationRequest.Acquire ask, ModuleResponse coordinationResponse) {
+        private void acquired(CoordinationRequest.Acquire operation, ModuleResponse coordinationResponse) {
             switch (coordinationResponse) {
-                case CoordinationResponse.Granted(var tokens) -> hold(ask, tokens);
-                case CoordinationResponse.Waiting _ -> await(ask, POLLS_MAX);
+                case CoordinationResponse.Granted(var tokens) -> hold(operation, tokens);
+                case CoordinationResponse.Waiting _ -> await(operation, POLLS_MAX);
                 case CoordinationResponse.Busy _, CoordinationResponse.Cancelled _ ->
                     later(random.nextLong(SECOND), this::acquire);
                 case Refusal _ -> over();
@@ -248,47 +248,48 @@ public final class CoordinationWorkload implements Workload {
             }
         }
 
-        private void await(CoordinationRequest.Acquire ask, int polls) {
+        private void await(CoordinationRequest.Acquire operation, int polls) {
             later(random.nextLong(SECOND / 5), () -> {
                 if (polls == 0) {
-                    cancel(ask);
+                    cancel(operation);
                     return;
                 }
                 SimMember member = recorder.anyMember(random).orElse(null);
                 ModuleResponse seen = member == null
                         ? null
-                        : new CoordinationQueries(member.member().store().keys(CoordinationModule.NUMBER)).outcome(ask);
+                        : new CoordinationQueries(member.member().store().keys(CoordinationModule.NUMBER))
+                                .outcome(operation);
                 if (seen instanceof CoordinationResponse.Granted) {
-                    acquired(ask, seen);
+                    acquired(operation, seen);
                 } else {
                     // Poll again: this member may lag behind.
-                    await(ask, polls - 1);
+                    await(operation, polls - 1);
                 }
             });
         }
 
-        private void cancel(CoordinationRequest.Acquire ask) {
-            reported.cancelling(who, ask.request(), recorder.observedRevision());
-            CoordinationRequest cancel =
-                    new CoordinationRequest.Cancel(who, ask.request(), ask.resources(), random.nextBoolean());
-            ask(cancel, (coordinationResponse, revision) -> {
+        private void cancel(CoordinationRequest.Acquire operation) {
+            reported.cancelling(who, operation.request(), recorder.observedRevision());
+            CoordinationRequest cancel = new CoordinationRequest.Cancel(
+                    who, operation.request(), operation.resources(), random.nextBoolean());
+            send(cancel, (coordinationResponse, revision) -> {
                 if (coordinationResponse instanceof CoordinationResponse.Cancelled) {
-                    reported.cancelled(who, ask.request(), revision);
+                    reported.cancelled(who, operation.request(), revision);
                     if (random.nextBoolean()) {
                         // Simulate a member that forwards the cancelled request late.
-                        ask(ask, (late, _) -> acquired(ask, late));
+                        send(operation, (late, _) -> acquired(operation, late));
                         return;
                     }
                 }
-                acquired(ask, coordinationResponse);
+                acquired(operation, coordinationResponse);
             });
         }
 
-        private void hold(CoordinationRequest.Acquire ask, List<Long> tokens) {
+        private void hold(CoordinationRequest.Acquire operation, List<Long> tokens) {
             for (int i = 0; i < tokens.size(); i++) {
                 reported.holds()
                         .add(new ReportedOutcomes.ReportedHold(
-                                who, ask.resources().get(i), tokens.get(i)));
+                                who, operation.resources().get(i), tokens.get(i)));
             }
             later(random.nextLong(2 * SECOND), () -> {
                 int how = random.nextInt(8);
@@ -305,23 +306,23 @@ public final class CoordinationWorkload implements Workload {
                                     recordedCall -> {}));
                     over();
                 } else if (how == 2) {
-                    count(() -> release(ask));
+                    count(() -> release(operation));
                 } else if (how == 3) {
                     force();
-                    release(ask);
+                    release(operation);
                 } else {
-                    release(ask);
+                    release(operation);
                 }
             });
         }
 
-        private void release(CoordinationRequest.Acquire ask) {
+        private void release(CoordinationRequest.Acquire operation) {
             CoordinationRequest.Release release =
-                    new CoordinationRequest.Release(who, ++lastRequest, ask.resources(), false);
-            ask(release, (coordinationResponse, revision) -> {
+                    new CoordinationRequest.Release(who, ++lastRequest, operation.resources(), false);
+            send(release, (coordinationResponse, revision) -> {
                 if (coordinationResponse instanceof Refusal) {
                     // The release failed as a whole because one resource was lost. Release the others.
-                    ask(retry(release), (rest, _) -> later(random.nextLong(SECOND / 2), this::acquire));
+                    send(retry(release), (rest, _) -> later(random.nextLong(SECOND / 2), this::acquire));
                 } else {
                     later(random.nextLong(SECOND / 2), this::acquire);
                 }
@@ -357,7 +358,7 @@ public final class CoordinationWorkload implements Workload {
         private void count(Runnable then) {
             long wanted = random.nextLong(1, 100);
             reported.requestNumbers(wanted);
-            ask(
+            send(
                     new CoordinationRequest.ChangeCounter(
                             COUNTER, ++lastRequest, CoordinationRequest.CounterChange.ADD, wanted, 0),
                     (coordinationResponse, revision) -> {

@@ -120,7 +120,7 @@ final class RecordChanges {
         if (old != null && !old.key().equals(key)) {
             removeCheck(old);
         }
-        boolean wasOverdue = returned(key);
+        boolean wasOverdue = clearOverdue(key);
         var healthBefore = InstanceWriter.healthOfNode(key.node(), keys);
         if (checks.put(check) || wasOverdue) {
             checkChanged(key, healthBefore);
@@ -128,7 +128,7 @@ final class RecordChanges {
     }
 
     void report(Row<CheckKey, CheckRecord> check, Health health, String output) {
-        boolean wasOverdue = returned(check.key());
+        boolean wasOverdue = clearOverdue(check.key());
         var healthBefore = InstanceWriter.healthOfNode(check.key().node(), keys);
         if (checks.report(check, health, output) || wasOverdue) {
             checkChanged(check.key(), healthBefore);
@@ -136,7 +136,7 @@ final class RecordChanges {
     }
 
     /// Removes the mark that a check is overdue, and returns whether the check had that mark.
-    private boolean returned(CheckKey check) {
+    private boolean clearOverdue(CheckKey check) {
         String service = RegistryTables.ownerOf(INSTANCE_NAMES, check.node(), check.instance(), keys);
         return service != null
                 && OVERDUE.where(service, check.instanceId(), check.name()).delete(keys, 1) > 0;
@@ -152,7 +152,7 @@ final class RecordChanges {
     }
 
     void removeCheck(Row<CheckKey, CheckRecord> check) {
-        returned(check.key());
+        clearOverdue(check.key());
         var healthBefore = InstanceWriter.healthOfNode(check.key().node(), keys);
         deleteCheck(check);
         checkChanged(check.key(), healthBefore);

@@ -41,14 +41,19 @@ public sealed interface RegistryResponse extends ModuleResponse {
         NO_SUCH_CHECK(Kind.NOT_FOUND, "there is no health check NAME"),
         NO_SUCH_LEASE(Kind.NOT_FOUND, "the lease has ended: grant another one"),
         /// The record does not have the change revision that the operation expects.
-        CHANGED(Kind.FAILED_PRECONDITION, "NAME was changed by another client"),
+        CHANGED(Kind.FAILED_PRECONDITION, "NAME was changed by another client: read it again"),
         CHECK_IS_CRITICAL(Kind.FAILED_PRECONDITION, "the health check NAME is critical"),
         /// A name is empty, is longer than 512 characters, or has control characters; or a number
         /// is out of range.
-        INVALID(Kind.INVALID_ARGUMENT, "'NAME' has an invalid name or an invalid number"),
+        INVALID(
+                Kind.INVALID_ARGUMENT,
+                "'NAME' has an invalid name or an invalid number: a name needs 1 to 512"
+                        + " characters and no control characters, and ports and weights must be from 0 to 65535"),
         /// The record would take more than 64 KiB, or the request has more than
         /// [RegistryRequest#OPERATIONS_MAX] operations.
-        TOO_LARGE(Kind.INVALID_ARGUMENT, "NAME is larger than 64 KiB"),
+        TOO_LARGE(
+                Kind.INVALID_ARGUMENT,
+                "NAME is larger than 64 KiB, or the request has more than 1000 changes: send less data"),
         TOO_MANY_SPELLINGS(
                 Kind.FAILED_PRECONDITION,
                 RegistryRequest.SPELLINGS_MAX

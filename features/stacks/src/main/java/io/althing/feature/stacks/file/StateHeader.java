@@ -44,7 +44,7 @@ public record StateHeader(String lineage, long serial, int resources, long sizeB
             throw new IllegalArgumentException("the state is not complete, valid JSON: send it again", e);
         }
         if (found[0].isEmpty() || !found[1].matches("[0-9]{1,18}")) {
-            throw new IllegalArgumentException("this is no state of Terraform: it needs a lineage and a serial");
+            throw new IllegalArgumentException("this is not a Terraform state: it needs a lineage and a serial");
         }
         return new StateHeader(
                 found[0], Long.parseLong(found[1]), resources[0], measured.bytes, Bytes.wrap(measured.hash.digest()));

@@ -189,17 +189,25 @@ public final class ZnodesService extends ZnodesGrpc.ZnodesImplBase {
             case NO_NODE -> new RequestException(ErrorKind.NOT_FOUND, "there is no node " + path);
             case NODE_EXISTS -> new RequestException(ErrorKind.ALREADY_EXISTS, "the node " + path + " exists already");
             case BAD_ARGUMENTS ->
-                new RequestException(ErrorKind.INVALID_ARGUMENT, path + " is not a path that can be written");
+                new RequestException(
+                        ErrorKind.INVALID_ARGUMENT,
+                        path + " cannot be written: check that the path is absolute, valid and not reserved,"
+                                + " and that the TTL and the size of the request are within their limits");
             case INVALID_ACL ->
-                new RequestException(ErrorKind.INVALID_ARGUMENT, "the ACL of " + path + " is not valid");
-            case BAD_VERSION -> refused("the node " + path + " has another version");
-            case NOT_EMPTY -> refused("the node " + path + " has children");
+                new RequestException(
+                        ErrorKind.INVALID_ARGUMENT,
+                        "the ACL of " + path + " is not valid: check the scheme and the id of each entry");
+            case BAD_VERSION ->
+                refused("the node " + path + " has another version than the request expects: read it again");
+            case NOT_EMPTY -> refused("the node " + path + " has children: delete them first");
             case NO_CHILDREN_FOR_EPHEMERALS ->
                 refused("the parent of " + path + " is ephemeral, so it cannot have children");
-            case QUOTA_EXCEEDED -> refused("a quota does not allow the change of " + path);
+            case QUOTA_EXCEEDED ->
+                refused("the change of " + path + " would exceed a hard quota: delete nodes, or raise the quota");
             case NO_AUTH ->
                 new RequestException(
-                        ErrorKind.PERMISSION_DENIED, "an ACL does not allow this for " + path + ": ask root");
+                        ErrorKind.PERMISSION_DENIED,
+                        "an ACL does not allow this for " + path + ": ask root to change the ACL, or to do it");
             case OK, SYSTEM_ERROR, THROTTLED, RUNTIME_INCONSISTENCY, UNIMPLEMENTED, SESSION_EXPIRED, SESSION_MOVED ->
                 refused(path + ": " + error);
         };
