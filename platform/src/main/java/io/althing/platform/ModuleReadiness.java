@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 final class ModuleReadiness {
     /// The longest wait. After it, requests are let through, and fail with an error that names the
     /// missing member.
-    private static final long PATIENCE_SECONDS = 10;
+    private static final long TIMEOUT_SECONDS = 10;
 
     private static final long CHECK_MILLIS = 50;
 
@@ -31,7 +31,7 @@ final class ModuleReadiness {
     static CompletableFuture<Void> await(Member member, ScheduledExecutorService timers) {
         var readiness = new ModuleReadiness(member, timers);
         readiness.check();
-        return readiness.ready.completeOnTimeout(null, PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return readiness.ready.completeOnTimeout(null, TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private void check() {

@@ -23,7 +23,7 @@ public final class HotKeys {
     static final int SAMPLED = 32;
 
     static final long PERIOD_NANOS = 60_000_000_000L;
-    private static final int TOLD_MAX = 64;
+    private static final int REPORTED_MAX = 64;
 
     /// The estimate for one hot key.
     ///
@@ -97,7 +97,7 @@ public final class HotKeys {
             together.add(before);
             together.add(present);
             List<Entry> hot = together.hitters().stream()
-                    .limit(TOLD_MAX)
+                    .limit(REPORTED_MAX)
                     .map(each -> new Entry(each.item(), each.count() * SAMPLED, each.error() * SAMPLED, (int)
                             (100 * each.marked() / Math.max(1, each.count() - each.error()))))
                     .toList();

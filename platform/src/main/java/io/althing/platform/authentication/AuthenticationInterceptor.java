@@ -102,9 +102,9 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
             return Contexts.interceptCall(
                     Context.current().withValue(ADDRESS, clientAddress(call, headers)), call, headers, next);
         }
-        boolean isNoted = policy.isAudited(method);
+        boolean isAudited = policy.isAudited(method);
         if (!authState.isEnabled() || policy.accessOf(method) == RouteAccess.PUBLIC) {
-            return isNoted
+            return isAudited
                     ? start(audited(Identity.ANONYMOUS, call, headers), call, headers, next)
                     : next.startCall(call, headers);
         }
@@ -124,7 +124,7 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
             return new ServerCall.Listener<>() {};
         }
         return start(
-                isNoted ? audited(identity, call, headers) : identity,
+                isAudited ? audited(identity, call, headers) : identity,
                 identity.caller.isAnonymous() ? askingForLogin(call) : call,
                 headers,
                 next);
@@ -163,8 +163,8 @@ public final class AuthenticationInterceptor implements ServerInterceptor {
         }
         // Trust the header only on in-process calls. A client on a Unix socket must not be able to claim an
         // address.
-        String told = remote instanceof InProcessSocketAddress ? headers.get(FORWARDED_FOR) : null;
-        return told == null ? "" : told;
+        String forwarded = remote instanceof InProcessSocketAddress ? headers.get(FORWARDED_FOR) : null;
+        return forwarded == null ? "" : forwarded;
     }
 
     private Identity identify(Metadata headers, @Nullable String certificateUser) {

@@ -42,10 +42,10 @@ public final class JwtTokenProvider implements TokenProvider {
     public JwtTokenProvider(InstantSource clock, JwtOptions options) {
         this.clock = clock;
         this.options = options;
-        JsonObject described = new JsonObject();
-        described.addProperty("alg", options.method().name());
-        described.addProperty("typ", "JWT");
-        this.header = encoded(described);
+        JsonObject headerJson = new JsonObject();
+        headerJson.addProperty("alg", options.method().name());
+        headerJson.addProperty("typ", "JWT");
+        this.header = encoded(headerJson);
     }
 
     private static String encoded(JsonObject object) {
@@ -74,7 +74,7 @@ public final class JwtTokenProvider implements TokenProvider {
     public Verification verify(AuthState authState, String token) {
         JsonObject claims = claims(token);
         String user = claims == null ? null : text(claims, "username");
-        if (claims == null || user == null || !isNow(claims) || !isNumber(claims, "revision")) {
+        if (claims == null || user == null || !isWithinValidity(claims) || !isNumber(claims, "revision")) {
             return new Verification.Invalid(RequestErrors.invalidToken());
         }
         return claims.get("revision").getAsLong() < authState.revision()
@@ -89,12 +89,14 @@ public final class JwtTokenProvider implements TokenProvider {
             return null;
         }
         try {
-            JsonObject described = object(parts[0]);
-            if (described == null || !options.method().name().equals(text(described, "alg")) || described.has("crit")) {
+            JsonObject headerJson = object(parts[0]);
+            if (headerJson == null
+                    || !options.method().name().equals(text(headerJson, "alg"))
+                    || headerJson.has("crit")) {
                 return null;
             }
             byte[] signed = (parts[0] + "." + parts[1]).getBytes(StandardCharsets.US_ASCII);
-            return isSignature(signed, DECODER.decode(parts[2])) ? object(parts[1]) : null;
+            return verifySignature(signed, DECODER.decode(parts[2])) ? object(parts[1]) : null;
         } catch (IllegalArgumentException | JsonParseException _) {
             return null;
         } catch (GeneralSecurityException _) {
@@ -126,7 +128,7 @@ public final class JwtTokenProvider implements TokenProvider {
 
     /// Returns whether the claims `exp` and `nbf` allow the token now. A token without `exp` is not
     /// valid.
-    private boolean isNow(JsonObject claims) {
+    private boolean isWithinValidity(JsonObject claims) {
         double now = clock.instant().getEpochSecond();
         return isNumber(claims, "exp")
                 && now < claims.get("exp").getAsDouble()
@@ -146,7 +148,7 @@ public final class JwtTokenProvider implements TokenProvider {
         return signature.sign();
     }
 
-    private boolean isSignature(byte[] content, byte[] given) throws GeneralSecurityException {
+    private boolean verifySignature(byte[] content, byte[] given) throws GeneralSecurityException {
         if (!(options.verifying() instanceof PublicKey known)) {
             return MessageDigest.isEqual(sign(options.verifying(), content), given);
         }

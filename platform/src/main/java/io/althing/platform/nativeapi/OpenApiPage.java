@@ -31,7 +31,7 @@ final class OpenApiPage {
     void respond(HttpExchange exchange) {
         Background.logFailure(document().whenComplete((json, failure) -> {
             if (failure != null) {
-                exchange.respond(500, "the OpenAPI document cannot be made: " + failure.getMessage() + "\n");
+                exchange.respond(500, "cannot build the OpenAPI document: " + failure.getMessage() + "\n");
             } else {
                 exchange.respond(HttpExchange.response(200, "application/json", Unpooled.wrappedBuffer(json)));
             }
@@ -44,7 +44,8 @@ final class OpenApiPage {
                 document = CompletableFuture.supplyAsync(
                         () -> OpenApiDocument.of(methods).getBytes(StandardCharsets.UTF_8), executor);
             } catch (RejectedExecutionException _) {
-                return CompletableFuture.failedFuture(new IOException("this member is busy or stops; try again"));
+                return CompletableFuture.failedFuture(
+                        new IOException("this member is busy or shutting down; try again"));
             }
         }
         return document;

@@ -24,9 +24,9 @@ public final class ChangeCursor implements AutoCloseable {
     private final AtomicReference<@Nullable CompletableFuture<PollResult>> waiting = new AtomicReference<>();
     private final AtomicBoolean isProgressWanted = new AtomicBoolean();
 
-    /// The number of wake-ups that [#turn] has not handled yet. While it is above 0, `turn` is
+    /// The number of wake-ups that [#deliver] has not handled yet. While it is above 0, `deliver` is
     /// running or scheduled.
-    private final AtomicInteger due = new AtomicInteger();
+    private final AtomicInteger wakeUps = new AtomicInteger();
 
     /// @param executor reads the changes, and completes the futures
     /// @param from the first revision to report
@@ -52,21 +52,21 @@ public final class ChangeCursor implements AutoCloseable {
     }
 
     private void wake() {
-        if (waiting.get() != null && due.getAndIncrement() == 0) {
+        if (waiting.get() != null && wakeUps.getAndIncrement() == 0) {
             schedule();
         }
     }
 
     private void schedule() {
         try {
-            executor.execute(this::turn);
+            executor.execute(this::deliver);
         } catch (RejectedExecutionException _) {
             fail(RequestErrors.serverStopped());
         }
     }
 
-    private void turn() {
-        int seen = due.get();
+    private void deliver() {
+        int seen = wakeUps.get();
         var result = waiting.get();
         if (result != null) {
             try {
@@ -79,7 +79,7 @@ public final class ChangeCursor implements AutoCloseable {
                 fail(e);
             }
         }
-        if (due.addAndGet(-seen) > 0) {
+        if (wakeUps.addAndGet(-seen) > 0) {
             schedule();
         }
     }

@@ -32,7 +32,8 @@ public final class OwnState {
                 // Retry with the newer state.
             } catch (EngineClosedException _) {
                 throw new RequestException(
-                        ErrorKind.UNAVAILABLE, "althing: this member stops or installs a snapshot: try again");
+                        ErrorKind.UNAVAILABLE,
+                        "althing: this member is shutting down or installing a snapshot: try again");
             }
         }
     }

@@ -34,11 +34,11 @@ public final class Revocations {
         AuthState current = member.store().auth();
         if (!current.equals(known)) {
             known = current;
-            executor.execute(() -> listeners.forEach(Revocations::tell));
+            executor.execute(() -> listeners.forEach(Revocations::notifyListener));
         }
     }
 
-    private static void tell(Runnable listener) {
+    private static void notifyListener(Runnable listener) {
         try {
             listener.run();
         } catch (RuntimeException e) {

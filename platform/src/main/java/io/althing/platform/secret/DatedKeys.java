@@ -130,7 +130,9 @@ final class DatedKeys implements MasterKeys {
             return cipher.unwrap(wrapped, "AES", Cipher.SECRET_KEY).getEncoded();
         } catch (GeneralSecurityException e) {
             throw new IOException(
-                    "the master key " + masterKey + " in " + file + " is not the one that other members have", e);
+                    "the master key " + masterKey + " in " + file
+                            + " is not the one that other members have: copy their key to this member",
+                    e);
         }
     }
 }

@@ -16,15 +16,15 @@ public final class CallbackExecutor {
     private static final long EVENTS_MAX = 32;
 
     private final Executor threads;
-    private final boolean isShortcut;
+    private final boolean mayRunInline;
 
     // Only the applying thread uses the following fields.
     private long revision;
     private int watchers;
 
-    private CallbackExecutor(Executor threads, boolean isShortcut) {
+    private CallbackExecutor(Executor threads, boolean mayRunInline) {
         this.threads = threads;
-        this.isShortcut = isShortcut;
+        this.mayRunInline = mayRunInline;
     }
 
     /// Creates an executor that always runs callbacks on `threads`. Use it for callbacks that may
@@ -44,7 +44,7 @@ public final class CallbackExecutor {
     /// to have its events in memory, in which case the caller is the applying thread.
     boolean runsInline(WatchHub hub, StoreWatcher storeWatcher) {
         long events = storeWatcher.bufferedEvents();
-        if (!isShortcut || events < 0 || events > EVENTS_MAX) {
+        if (!mayRunInline || events < 0 || events > EVENTS_MAX) {
             return false;
         }
         if (hub.revision() != revision) {

@@ -20,10 +20,10 @@ public final class WatchSubscription implements AutoCloseable {
     private final Consumer<PollResult> each;
     private final StoreWatcher storeWatcher;
 
-    /// The number of wake-ups that [#turn] has not handled yet. While it is above 0, `turn` is
+    /// The number of wake-ups that [#deliver] has not handled yet. While it is above 0, `deliver` is
     /// running or scheduled. It starts at 1, because the watcher may call [#wake] before the
     /// constructor has finished.
-    private final AtomicInteger due = new AtomicInteger(1);
+    private final AtomicInteger wakeUps = new AtomicInteger(1);
 
     private volatile boolean isClosed;
 
@@ -63,26 +63,26 @@ public final class WatchSubscription implements AutoCloseable {
     private void begin() {
         PollResult pollResult = storeWatcher.bufferedEvents() == 0 ? storeWatcher.poll(POLL_BYTES_MAX) : null;
         if (!(pollResult instanceof PollResult.NoEvents)) {
-            schedule(() -> turn(pollResult));
-        } else if (due.decrementAndGet() > 0) {
-            schedule(() -> turn(null));
+            schedule(() -> deliver(pollResult));
+        } else if (wakeUps.decrementAndGet() > 0) {
+            schedule(() -> deliver(null));
         }
     }
 
     private void wake() {
-        if (due.getAndIncrement() > 0) {
+        if (wakeUps.getAndIncrement() > 0) {
             return;
         }
         if (isClosed || callbackExecutor.runsInline(hub, storeWatcher)) {
-            turnHere();
+            deliverInline();
         } else {
-            schedule(() -> turn(null));
+            schedule(() -> deliver(null));
         }
     }
 
-    private void turnHere() {
+    private void deliverInline() {
         try {
-            turn(null);
+            deliver(null);
         } catch (RuntimeException e) {
             // Rethrow on the executor: the exception belongs to this call, and must not stop the applying thread.
             schedule(() -> {
@@ -91,9 +91,9 @@ public final class WatchSubscription implements AutoCloseable {
         }
     }
 
-    private void schedule(Runnable turn) {
+    private void schedule(Runnable task) {
         try {
-            callbackExecutor.executor().execute(turn);
+            callbackExecutor.executor().execute(task);
         } catch (RejectedExecutionException _) {
             // The protocols are closed, and all calls with them.
             isClosed = true;
@@ -104,8 +104,8 @@ public final class WatchSubscription implements AutoCloseable {
     /// closed.
     ///
     /// @param taken events that were already polled; null for none
-    private void turn(@Nullable PollResult taken) {
-        int seen = due.get();
+    private void deliver(@Nullable PollResult taken) {
+        int seen = wakeUps.get();
         PollResult pollResult = taken;
         while (!isClosed) {
             if (pollResult == null) {
@@ -121,8 +121,8 @@ public final class WatchSubscription implements AutoCloseable {
         }
         if (isClosed) {
             storeWatcher.close();
-        } else if (due.addAndGet(-seen) > 0) {
-            schedule(() -> turn(null));
+        } else if (wakeUps.addAndGet(-seen) > 0) {
+            schedule(() -> deliver(null));
         }
     }
 

@@ -24,9 +24,9 @@ final class LabSession {
     /// The connection to the page. Used by one thread.
     interface Connection {
         /// Waits for the next message from the page. Returns null if none arrives within
-        /// `patience`.
+        /// `timeout`.
         @Nullable
-        String next(Duration patience) throws InterruptedException;
+        String next(Duration timeout) throws InterruptedException;
 
         /// Returns whether a message from the page is waiting.
         boolean hasNext();
@@ -72,10 +72,10 @@ final class LabSession {
 
     /// Waits for the next request, and checks that the user may make it. The token is checked each
     /// time, because it may expire while the page is open.
-    private LabRequest next(Duration patience) throws InterruptedException, SessionEnd {
-        String message = connection.next(patience);
+    private LabRequest next(Duration timeout) throws InterruptedException, SessionEnd {
+        String message = connection.next(timeout);
         if (message == null) {
-            throw new SessionEnd(TIMEOUT, "no request for " + patience.toSeconds() + " s");
+            throw new SessionEnd(TIMEOUT, "no request for " + timeout.toSeconds() + " s");
         }
         LabRequest labRequest = LabRequest.parse(message);
         if (labRequest instanceof LabRequest.Start start) {

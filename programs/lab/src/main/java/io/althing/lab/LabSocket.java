@@ -68,8 +68,8 @@ final class LabSocket extends ChannelInboundHandlerAdapter implements LabSession
     }
 
     @Override
-    public @Nullable String next(Duration patience) throws InterruptedException {
-        return waiting.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+    public @Nullable String next(Duration timeout) throws InterruptedException {
+        return waiting.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

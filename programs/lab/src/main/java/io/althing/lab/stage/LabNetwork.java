@@ -40,16 +40,16 @@ public final class LabNetwork<M> {
         this.random = random;
     }
 
-    public void cut(int from, int to, boolean isSo) {
-        mark(cut, new Link(from, to), isSo);
+    public void cut(int from, int to, boolean isCut) {
+        mark(cut, new Link(from, to), isCut);
     }
 
-    public void slow(int from, int to, boolean isSo) {
-        mark(slow, new Link(from, to), isSo);
+    public void slow(int from, int to, boolean isSlow) {
+        mark(slow, new Link(from, to), isSlow);
     }
 
-    private static void mark(Set<Link> links, Link link, boolean isSo) {
-        if (isSo) {
+    private static void mark(Set<Link> links, Link link, boolean isMarked) {
+        if (isMarked) {
             links.add(link);
         } else {
             links.remove(link);

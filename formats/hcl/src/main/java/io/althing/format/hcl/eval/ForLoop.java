@@ -26,7 +26,7 @@ final class ForLoop {
 
     Value run(Evaluator outer) {
         Value source = outer.evaluate(loop.source(), errors);
-        if (decided(source)) {
+        if (checkKnown(source)) {
             if (source.parts().isEmpty()) {
                 checkCondition(outer);
             }
@@ -65,7 +65,7 @@ final class ForLoop {
             scope = scope.with(loop.keyName(), key.sensitiveIf(source.isSensitive()));
         }
         Value included = loop.condition() == null ? Value.TRUE : scope.evaluate(loop.condition(), Type.BOOL, errors);
-        if (!decided(included) || !included.asBool()) {
+        if (!checkKnown(included) || !included.asBool()) {
             return;
         }
         Value result = scope.evaluate(loop.value(), errors);
@@ -75,7 +75,7 @@ final class ForLoop {
             return;
         }
         Value name = scope.evaluate(loop.key(), Type.STRING, errors);
-        if (decided(name)) {
+        if (checkKnown(name)) {
             List<Value> group = groups.computeIfAbsent(name.asString(), _ -> new ArrayList<>());
             group.add(result);
             if (group.size() > 1 && !loop.group()) {
@@ -87,7 +87,7 @@ final class ForLoop {
 
     /// Returns whether a value that determines the shape of the result is known. If the value is
     /// unknown or sensitive, the whole result becomes so too.
-    private boolean decided(Value value) {
+    private boolean checkKnown(Value value) {
         sensitive |= value.isSensitive();
         known &= value.isKnown();
         return value.isKnown();

@@ -34,7 +34,7 @@ final class FunctionCall {
     Value result() {
         String name = call.name().replace("core::", "");
         if (name.equals("try") || name.equals("can")) {
-            return attempt(name.equals("can"));
+            return tryOrCan(name.equals("can"));
         }
         Builtin function = switch (name) {
             case "templatefile", "templatestring" ->
@@ -55,18 +55,19 @@ final class FunctionCall {
             }
             last.elements().forEach(element -> arguments.add(element.sensitiveIf(last.isSensitive())));
         }
-        Surroundings around = evaluator.surroundings();
-        if (around.planning() && (name.equals("timestamp") || name.equals("uuid"))) {
+        Surroundings surroundings = evaluator.surroundings();
+        if (surroundings.planning() && (name.equals("timestamp") || name.equals("uuid"))) {
             return Value.unknown(Type.STRING);
         }
-        return function.call(name, arguments, around.directory());
+        return function.call(name, arguments, surroundings.directory());
     }
 
-    private Value attempt(boolean onlyAsk) {
+    private Value tryOrCan(boolean isCan) {
         if (call.expand()
                 || call.arguments().isEmpty()
-                || (onlyAsk && call.arguments().size() > 1)) {
-            throw new ValueException("try takes one or more arguments, and can takes one, without ...");
+                || (isCan && call.arguments().size() > 1)) {
+            throw new ValueException(
+                    "try() takes one or more arguments, and can() takes exactly one; neither accepts ... after one");
         }
         List<String> causes = new ArrayList<>();
         for (Expr argument : call.arguments()) {
@@ -83,20 +84,20 @@ final class FunctionCall {
             }
             if (!failures.hasErrors()) {
                 return value.isWhollyKnown()
-                        ? (onlyAsk ? Value.TRUE : value)
-                        : Value.unknown(onlyAsk ? Type.BOOL : Type.DYNAMIC)
-                                .sensitiveIf(!onlyAsk && value.containsSensitive());
+                        ? (isCan ? Value.TRUE : value)
+                        : Value.unknown(isCan ? Type.BOOL : Type.DYNAMIC)
+                                .sensitiveIf(!isCan && value.containsSensitive());
             }
         }
-        if (onlyAsk) {
+        if (isCan) {
             return Value.FALSE;
         }
         throw new ValueException("no argument of try succeeded: " + String.join("; ", causes));
     }
 
     private Value template(String name, Given arguments) {
-        Surroundings around = evaluator.surroundings();
-        if (around.templateDepth() >= MAX_TEMPLATE_DEPTH) {
+        Surroundings surroundings = evaluator.surroundings();
+        if (surroundings.templateDepth() >= MAX_TEMPLATE_DEPTH) {
             throw new ValueException("more than " + MAX_TEMPLATE_DEPTH + " nested templates are not supported");
         }
         boolean file = name.equals("templatefile");
@@ -109,7 +110,8 @@ final class FunctionCall {
                 failures.error(reference.at(), "the second argument has no \"" + reference.root() + '"');
             }
         }
-        var inner = new Surroundings(around.directory(), around.planning(), around.templateDepth() + 1);
+        var inner =
+                new Surroundings(surroundings.directory(), surroundings.planning(), surroundings.templateDepth() + 1);
         Value result = failures.hasErrors()
                 ? Value.UNKNOWN
                 : new Evaluator(Bindings.NONE, variables, inner).evaluate(template, failures);

@@ -95,7 +95,7 @@ final class SequenceFunctions {
                         STRINGS,
                         given -> given.get(0)
                                 .withElements(given.elements(0).stream()
-                                        .filter(SequenceFunctions::filled)
+                                        .filter(SequenceFunctions::isNotEmpty)
                                         .toList())));
         table.put(
                 "sort",
@@ -162,7 +162,7 @@ final class SequenceFunctions {
         return list.elements();
     }
 
-    private static boolean filled(Value value) {
+    private static boolean isNotEmpty(Value value) {
         return !value.isNull() && !value.withoutOwnMark().equals(Value.of(""));
     }
 
@@ -170,7 +170,7 @@ final class SequenceFunctions {
         return Coercion.convert(given.get(0), new Type.ListOf(Type.BOOL)).elements().stream();
     }
 
-    private static List<Value> alike(List<Value> values) {
+    private static List<Value> toCommonType(List<Value> values) {
         Type common = Coercion.unify(values.stream().map(Value::type).toList())
                 .orElseThrow(() -> new ValueException("all arguments must have one type"));
         return values.stream().map(value -> Coercion.convert(value, common)).toList();
@@ -180,7 +180,7 @@ final class SequenceFunctions {
         List<Type> types = given.all().stream().map(Value::type).toList();
         boolean lists = types.stream().allMatch(Type.ListOf.class::isInstance)
                 && Coercion.unify(types).isPresent();
-        List<Value> parts = lists ? alike(given.all()) : given.all();
+        List<Value> parts = lists ? toCommonType(given.all()) : given.all();
         List<Value> elements =
                 parts.stream().flatMap(part -> ordered(part).stream()).toList();
         return lists ? parts.getFirst().withElements(elements) : Value.tuple(elements);
@@ -244,15 +244,15 @@ final class SequenceFunctions {
     }
 
     private static Value coalesce(Given given) {
-        return alike(given.all()).stream()
-                .filter(SequenceFunctions::filled)
+        return toCommonType(given.all()).stream()
+                .filter(SequenceFunctions::isNotEmpty)
                 .findFirst()
                 .orElseThrow(() -> new ValueException("all arguments are null or empty"))
                 .sensitiveIf(given.all().stream().anyMatch(Value::containsSensitive));
     }
 
     private static Value matchKeys(Given given) {
-        List<Value> lists = alike(given.from(1));
+        List<Value> lists = toCommonType(given.from(1));
         List<Value> keys = lists.getFirst().elements();
         Given.require(keys.size() == given.elements(0).size(), "there must be as many keys as values");
         return given.get(0)
@@ -263,7 +263,7 @@ final class SequenceFunctions {
     }
 
     private static Value combine(Given given, BiConsumer<Set<Value>, Set<Value>> operation) {
-        List<Value> sets = alike(given.all());
+        List<Value> sets = toCommonType(given.all());
         Set<Value> result = new HashSet<>(sets.getFirst().elements());
         sets.stream().skip(1).forEach(set -> operation.accept(result, new HashSet<>(set.elements())));
         return sets.getFirst().withElements(List.copyOf(result));

@@ -26,14 +26,14 @@ public final class Coercion {
             return (value.isNull() ? Value.nullOf(result) : Value.unknown(result)).sensitiveIf(value.isSensitive());
         }
         try {
-            return present(value, type).sensitiveIf(value.isSensitive());
+            return convertPresent(value, type).sensitiveIf(value.isSensitive());
         } catch (ValueException e) {
             // Hide the message for a sensitive value, because it can contain the keys of a map.
             throw value.isSensitive() ? new ValueException("the sensitive value does not fit the type " + type) : e;
         }
     }
 
-    private static Value present(Value value, Type type) {
+    private static Value convertPresent(Value value, Type type) {
         Type from = value.type();
         return switch (type) {
             case Type.Primitive to
@@ -54,11 +54,12 @@ public final class Coercion {
             when from.isSequence() ->
                 from instanceof Type.SetOf && value.parts().size() > 1 && !value.isWhollyKnown()
                         ? Value.unknown(resultType(from, list).orElseThrow(() -> mismatch(value, type)))
-                        : Value.list(elementType(value, list), alike(value, list));
-            case Type.SetOf set when from.isSequence() -> Value.set(elementType(value, set), alike(value, set));
+                        : Value.list(elementType(value, list), convertElements(value, list));
+            case Type.SetOf set
+            when from.isSequence() -> Value.set(elementType(value, set), convertElements(value, set));
             case Type.MapOf map
             when from.isMapping() -> {
-                Iterator<Value> converted = alike(value, map).iterator();
+                Iterator<Value> converted = convertElements(value, map).iterator();
                 Map<String, Value> entries = new HashMap<>();
                 value.entries().keySet().forEach(key -> entries.put(key, converted.next()));
                 yield Value.map(elementType(value, map), entries);
@@ -81,7 +82,7 @@ public final class Coercion {
         return value.type() instanceof Type.CollectionOf from && wanted.isDynamic() ? from.element() : wanted;
     }
 
-    private static List<Value> alike(Value value, Type.CollectionOf type) {
+    private static List<Value> convertElements(Value value, Type.CollectionOf type) {
         List<Value> parts = new ArrayList<>();
         if (value.type().isMapping()) {
             value.entries().forEach((key, entry) -> parts.add(part("element \"" + key + '"', entry, type.element())));
