@@ -164,13 +164,13 @@ final class StateRoutes implements Protocol {
                 .thenRun(() -> call.exchange.respond(200, ""))
                 .exceptionallyCompose(failure -> RequestErrors.hasReason(failure, StackRefusal.STATE_LOCKED)
                                 || RequestErrors.hasReason(failure, StackRefusal.LOCK_LOST)
-                        ? nameHolder(call, LOCKED, failure)
+                        ? respondWithHolder(call, LOCKED, failure)
                         : CompletableFuture.failedFuture(failure));
     }
 
     /// Responds with a description of the current lock. If the stack is not locked, fails with the
     /// original failure.
-    private CompletableFuture<Void> nameHolder(Call call, int status, Throwable failure) {
+    private CompletableFuture<Void> respondWithHolder(Call call, int status, Throwable failure) {
         return store.holder(call.caller, call.name).thenAccept(found -> {
             var holder = found.orElseThrow(() -> RequestErrors.of(failure));
             call.exchange.respondJson(
@@ -243,7 +243,7 @@ final class StateRoutes implements Protocol {
                         return CompletableFuture.completedFuture(null);
                     }
                     return RequestErrors.hasReason(failure, StackRefusal.STATE_LOCKED)
-                            ? nameHolder(call, statusIfLocked, failure)
+                            ? respondWithHolder(call, statusIfLocked, failure)
                             : CompletableFuture.failedFuture(failure);
                 });
     }

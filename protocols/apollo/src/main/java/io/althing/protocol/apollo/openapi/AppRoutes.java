@@ -65,7 +65,7 @@ final class AppRoutes {
     private CompletableFuture<ApolloResponse> createApp(ApolloRequest request, Caller caller) {
         App app = request.body(NewApp.class).app();
         if (app == null || app.appId() == null) {
-            throw ApolloRequest.invalid("an application needs an app with an appId");
+            throw ApolloRequest.invalid("the body needs the field app.appId");
         }
         return create(caller, request.environment(), app.appId(), NamespaceId.DEFAULT)
                 .thenApply(_ -> ApolloResponse.OK);
@@ -74,7 +74,7 @@ final class AppRoutes {
     private CompletableFuture<ApolloResponse> createCluster(ApolloRequest request, Caller caller) {
         String name = request.body(Body.class).name();
         if (name == null || BranchRoutes.isBranch(name)) {
-            throw ApolloRequest.invalid("a cluster needs a name that is not that of a branch");
+            throw ApolloRequest.invalid("a cluster needs a name, which must not end in ~canary");
         }
         return create(caller, request.part(0), request.part(1), name).thenApply(AppRoutes::json);
     }

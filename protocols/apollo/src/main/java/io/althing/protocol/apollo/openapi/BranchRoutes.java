@@ -232,7 +232,7 @@ final class BranchRoutes {
             labels.addAll(item.clientLabelList() == null ? Set.of() : item.clientLabelList());
         }
         if (Stream.concat(ips.stream(), labels.stream()).anyMatch(each -> each.contains(","))) {
-            throw ApolloRequest.invalid("an IP address or a label has no comma: list each one by itself");
+            throw ApolloRequest.invalid("an IP address or a label must not contain a comma: list each one separately");
         }
         if (labels.contains(ALL)) {
             ips.add(ALL);

@@ -84,14 +84,14 @@ final class DraftEditor {
     /// @param change computes the new file. It may be called several times, and may throw a
     ///     [RequestException]
     CompletableFuture<Long> edit(Caller caller, NamespaceId id, UnaryOperator<NamespaceFile> change) {
-        return repeat(
+        return retryOnConflict(
                 () -> read(caller, id).thenCompose(edited -> save(caller, id, edited, change.apply(edited.file()))),
                 ATTEMPTS_MAX);
     }
 
     /// Saves an empty draft, unless the namespace exists.
     CompletableFuture<Long> create(Caller caller, NamespaceId id) {
-        return repeat(
+        return retryOnConflict(
                 () -> read(caller, id)
                         .thenCompose(edited -> edited.exists()
                                 ? CompletableFuture.completedFuture(edited.draft())
@@ -105,7 +105,7 @@ final class DraftEditor {
 
     /// Releases the draft. If there is no draft, releases the current content again.
     CompletableFuture<Long> release(Caller caller, NamespaceId id, String reason) {
-        return repeat(
+        return retryOnConflict(
                 () -> read(caller, id).thenCompose(edited -> {
                     if (edited.isOutdated()) {
                         // Save the rebased draft first, because only a stored draft can be checked and released.
@@ -121,15 +121,15 @@ final class DraftEditor {
                 ATTEMPTS_MAX);
     }
 
-    private static CompletableFuture<Long> repeat(Supplier<CompletableFuture<Long>> attempt, int attempts) {
+    private static CompletableFuture<Long> retryOnConflict(Supplier<CompletableFuture<Long>> attempt, int attempts) {
         return attempt.get()
-                .exceptionallyCompose(error -> attempts > 1 && hasMetAnother(error)
-                        ? repeat(attempt, attempts - 1)
+                .exceptionallyCompose(error -> attempts > 1 && isConflict(error)
+                        ? retryOnConflict(attempt, attempts - 1)
                         : CompletableFuture.failedFuture(error));
     }
 
     /// Returns whether the write failed because another edit or release happened after the read.
-    private static boolean hasMetAnother(Throwable error) {
+    private static boolean isConflict(Throwable error) {
         return RequestErrors.hasReason(error, ConfigRefusal.CHANGED)
                 || RequestErrors.hasReason(error, ConfigRefusal.OUTDATED_DRAFT);
     }

@@ -135,7 +135,7 @@ final class ItemRoutes {
         String name = body.key() == null ? key : body.key();
         String value = body.value();
         if (name.isEmpty() || value == null || !key.isEmpty() && !key.equals(name)) {
-            throw ApolloRequest.invalid("an item needs a value and a key, the same as in the path");
+            throw ApolloRequest.invalid("an item needs a key and a value, and the key must match the one in the path");
         }
         return new Item(name, value, 0);
     }

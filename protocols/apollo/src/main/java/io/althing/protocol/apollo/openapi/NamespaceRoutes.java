@@ -90,7 +90,8 @@ final class NamespaceRoutes {
         var body = request.body(Body.class);
         String format = body.format() == null ? ConfigFileFormat.Properties.getValue() : body.format();
         if (body.name() == null || !ConfigFileFormat.isValidFormat(format)) {
-            throw ApolloRequest.invalid("a namespace needs a name, and a format that Apollo has");
+            throw ApolloRequest.invalid(
+                    "a namespace needs a name, and one of the formats properties, xml, json, yml, yaml and txt");
         }
         String comment = body.comment() == null ? "" : body.comment();
         boolean isProperties = format.equalsIgnoreCase(ConfigFileFormat.Properties.getValue());
@@ -102,8 +103,8 @@ final class NamespaceRoutes {
                         NamespaceId.DEFAULT,
                         hasSuffix ? body.name() : body.name() + "." + format);
         if (isProperties && Namespaces.format(id.name()) != FileFormat.PROPERTIES) {
-            throw ApolloRequest.invalid(
-                    "the name " + id.name() + " ends like another format than properties: name that format");
+            throw ApolloRequest.invalid("the name " + id.name()
+                    + " has the extension of a format other than properties: set format to match it");
         }
         return api.stored(caller, id).thenCompose(stored -> create(caller, stored, format, body.isPublic(), comment));
     }

@@ -36,7 +36,7 @@ final class AclJson {
         return json;
     }
 
-    private static JsonObject ended(JsonObject json, Stored<?> stored) {
+    private static JsonObject withHashAndIndexes(JsonObject json, Stored<?> stored) {
         // Clients only compare the hash, so any value works that changes with the content.
         json.addProperty(
                 "Hash",
@@ -53,14 +53,14 @@ final class AclJson {
         json.addProperty("Description", policy.description());
         json.addProperty("Rules", policy.text());
         addUnlessEmpty(json, "Datacenters", texts(policy.datacenters()));
-        return ended(json, stored);
+        return withHashAndIndexes(json, stored);
     }
 
     static JsonObject role(Stored<AclRole> stored, AclView view) {
         JsonObject json = named(stored.value().id(), stored.value().name());
         json.addProperty("Description", stored.value().description());
         addLinks(json, stored.value().links(), view);
-        return ended(json, stored);
+        return withHashAndIndexes(json, stored);
     }
 
     static JsonObject token(Stored<AclToken> stored, String secret, AclView view) {
@@ -77,7 +77,8 @@ final class AclJson {
         }
         json.addProperty(
                 "CreateTime", Instant.ofEpochMilli(token.createdMillis()).toString());
-        ended(json, stored).addProperty("SecretID", token.isAnonymous() ? AclToken.ANONYMOUS_SECRET : secret);
+        withHashAndIndexes(json, stored)
+                .addProperty("SecretID", token.isAnonymous() ? AclToken.ANONYMOUS_SECRET : secret);
         return json;
     }
 

@@ -51,8 +51,9 @@ final class RuleParser {
                 rules.add(new AclRule(kind + named.name(), isPrefix, policy(word, named)));
             }
         } else {
-            throw new IllegalArgumentException("there are no rules for " + word + "; there are for acl, operator, "
-                    + String.join(", ", AclRule.KINDS).replace("/", ""));
+            throw new IllegalArgumentException(
+                    "there are no rules for " + word + "; the known kinds are acl, operator, "
+                            + String.join(", ", AclRule.KINDS).replace("/", ""));
         }
     }
 

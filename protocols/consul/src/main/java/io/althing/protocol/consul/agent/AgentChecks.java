@@ -118,7 +118,7 @@ final class AgentChecks {
         boolean isRunByAgent = !check.definition().agent().isEmpty();
         if (kind != CheckKind.TTL && kind != CheckKind.REPORTED && !isRunByAgent) {
             throw ApiException.badRequest("CheckID \"" + check.id().name()
-                    + "\" does not have associated TTL: its health is found out by " + kind);
+                    + "\" does not have associated TTL: its health cannot be reported, because its type is " + kind);
         }
     }
 

@@ -73,7 +73,8 @@ public final class AgentRoutes {
         if (!call.mayWrite(call.caller(), Bytes.utf8("agent/" + call.agentNode()))) {
             throw ApiException.permissionDenied();
         }
-        throw new ApiException(501, "only agents with --config-dir read files again: restart a member");
+        throw new ApiException(
+                501, "a member cannot reload its configuration: restart it. Only agents with --config-dir can reload");
     }
 
     private static void self(ApiCall call) {

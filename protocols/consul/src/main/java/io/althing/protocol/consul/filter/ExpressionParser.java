@@ -38,52 +38,52 @@ final class ExpressionParser {
     ///
     /// @throws ApiException if the expression is not valid
     Expression parse() {
-        Expression expression = either();
+        Expression expression = parseOr();
         if (next < tokens.size()) {
             throw unexpected("\"and\", \"or\" or the end");
         }
         return expression;
     }
 
-    private Expression either() {
-        Expression first = both();
+    private Expression parseOr() {
+        Expression first = parseAnd();
         while (skip("or")) {
             Expression one = first;
-            Expression other = both();
+            Expression other = parseAnd();
             first = (object, steps) -> one.test(object, steps) || other.test(object, steps);
         }
         return first;
     }
 
-    private Expression both() {
-        Expression first = single();
+    private Expression parseAnd() {
+        Expression first = parseTerm();
         while (skip("and")) {
             Expression one = first;
-            Expression other = single();
+            Expression other = parseTerm();
             first = (object, steps) -> one.test(object, steps) && other.test(object, steps);
         }
         return first;
     }
 
-    private Expression single() {
+    private Expression parseTerm() {
         if (++depth > DEPTH_MAX) {
             throw Token.refused("it is nested more than " + DEPTH_MAX + " times");
         }
         Expression expression;
         if (skip("not")) {
-            Expression negated = single();
+            Expression negated = parseTerm();
             expression = (object, steps) -> !negated.test(object, steps);
         } else if (skip("(")) {
-            expression = either();
+            expression = parseOr();
             expect(")");
         } else {
-            expression = comparison();
+            expression = parseComparison();
         }
         depth--;
         return expression;
     }
 
-    private Expression comparison() {
+    private Expression parseComparison() {
         Token first = take("a field or a value");
         if (skip("in")) {
             return test(selector(take("a field")), first.text(), FilterOperator::contains);
@@ -142,7 +142,7 @@ final class ExpressionParser {
     /// Parses the path of a field, whose nested parts are written as `.name` or `["name"]`.
     private Selector selector(Token first) {
         if (first.kind() != Token.Kind.WORD) {
-            throw Token.refused("\"" + first.text() + "\" is no field");
+            throw Token.refused("\"" + first.text() + "\" is not a field name");
         }
         List<String> names = new ArrayList<>(List.of(first.text().split("\\.", -1)));
         while (skip("[")) {

@@ -56,7 +56,8 @@ final class FilterOperator {
             case JsonObject fields -> fields.has(expected);
             case JsonPrimitive text when text.isString() -> text.getAsString().contains(expected);
             case JsonElement any when any.isJsonNull() -> false;
-            default -> throw ApiException.badRequest("a number, true or false contains nothing");
+            default ->
+                throw ApiException.badRequest("\"in\" and \"contains\" cannot be applied to a number or a boolean");
         };
     }
 
@@ -66,7 +67,7 @@ final class FilterOperator {
             case JsonObject fields -> fields.isEmpty();
             case JsonPrimitive text when text.isString() -> text.getAsString().isEmpty();
             case JsonElement any when any.isJsonNull() -> true;
-            default -> throw ApiException.badRequest("a number, true or false is never empty");
+            default -> throw ApiException.badRequest("\"is empty\" cannot be applied to a number or a boolean");
         };
     }
 

@@ -36,7 +36,8 @@ final class ApiErrors {
     static ApiException of(Outcome.Reason reason) {
         return switch (reason) {
             case NO_LEADER, LEADER_CHANGED -> new ApiException(500, "No cluster leader");
-            case TIMED_OUT -> new ApiException(500, "the cluster did not respond in time; the change may take effect");
+            case TIMED_OUT ->
+                new ApiException(500, "the cluster did not respond in time; the change may or may not take effect");
             case OVERLOADED -> ApiException.overloaded();
             case TOO_LARGE -> new ApiException(413, "the request is too large for one entry of the log");
             case STOPPED -> new ApiException(500, "the server is stopping: try another one");

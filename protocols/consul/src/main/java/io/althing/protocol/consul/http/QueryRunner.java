@@ -24,7 +24,7 @@ import java.util.TreeMap;
 public final class QueryRunner {
     /// The parameters that do not affect the result. Requests that differ only in these parameters
     /// can share a response.
-    private static final Set<String> OF_CLIENT =
+    private static final Set<String> PER_CLIENT_PARAMETERS =
             Set.of("index", "wait", "hash", "token", "stale", "max_stale", "consistent", "cached");
 
     private final ProtocolContext context;
@@ -56,7 +56,7 @@ public final class QueryRunner {
             this.state = context.access(query.stateMachine()).sizedFor(query.range());
             this.unchangedRights = state.unchangedRights(call.caller());
             var parameters = new TreeMap<>(call.parameters());
-            parameters.keySet().removeAll(OF_CLIENT);
+            parameters.keySet().removeAll(PER_CLIENT_PARAMETERS);
             this.sharedAs = new SharedResponses.Key(call.caller().user(), call.path(), parameters);
         }
 
@@ -77,7 +77,7 @@ public final class QueryRunner {
         private Optional<ApiResponse> result(KeyspaceView keys, boolean isOver) {
             Shared shared = sharedResponses.acquire(sharedAs);
             try {
-                return isOver || isNews(shared, keys) ? Optional.of(response(shared, keys)) : Optional.empty();
+                return isOver || hasChanged(shared, keys) ? Optional.of(response(shared, keys)) : Optional.empty();
             } catch (ApiException e) {
                 return Optional.of(ApiResponse.text(e.status(), e.text()));
             } finally {
@@ -88,7 +88,7 @@ public final class QueryRunner {
         /// Returns whether the result differs from the one that the client has. An index above the
         /// store's revision also counts as outdated, because it comes from before a backup was
         /// restored.
-        private boolean isNews(Shared shared, KeyspaceView keys) {
+        private boolean hasChanged(Shared shared, KeyspaceView keys) {
             if (!options.hash().isEmpty()) {
                 return !options.hash().equals(response(shared, keys).headers().get(ApiResponse.CONTENT_HASH));
             }

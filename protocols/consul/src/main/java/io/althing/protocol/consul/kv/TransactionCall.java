@@ -86,7 +86,7 @@ final class TransactionCall {
         }
         if (changes.isEmpty() && onKeys.stream().noneMatch(each -> each.verb().isWrite())) {
             checkReads(store);
-            take(new ConsulView(store.keys(ConsulModule.NUMBER)).read(onKeys));
+            collect(new ConsulView(store.keys(ConsulModule.NUMBER)).read(onKeys));
             respond();
         } else if (errors.isEmpty()) {
             write();
@@ -133,13 +133,13 @@ final class TransactionCall {
         }
         for (CommandResult each : batch.commandResults()) {
             switch (each) {
-                case CommandResult.ModuleResult(var _, ConsulResponse response) -> take(response);
+                case CommandResult.ModuleResult(var _, ConsulResponse response) -> collect(response);
                 case CommandResult.ModuleResult(var _, RegistryResponse.Refused refused) -> {
-                    if (isDeleted(refused)) {
+                    if (isAlreadyDeleted(refused)) {
                         writeWithout(refused.operation());
                         return;
                     }
-                    take(refused);
+                    collect(refused);
                 }
                 case CommandResult.ModuleResult(var _, RegistryResponse.Done _) -> readChanges();
                 default -> throw new ApiException(500, "the transaction was refused: " + each);
@@ -151,7 +151,7 @@ final class TransactionCall {
     /// Returns whether the refused operation is an unconditional delete of something that does not
     /// exist. That is not an error: an earlier operation may have removed it, for example a check
     /// together with its instance.
-    private boolean isDeleted(RegistryResponse.Refused refused) {
+    private boolean isAlreadyDeleted(RegistryResponse.Refused refused) {
         return switch (changes.get(refused.operation())) {
             case RegistryOperation.DeleteNode(var _, var ifRevision) ->
                 ifRevision == RegistryOperation.ANY && refused.reason() == Reason.NO_SUCH_NODE;
@@ -173,7 +173,7 @@ final class TransactionCall {
         }
     }
 
-    private void take(ConsulResponse response) {
+    private void collect(ConsulResponse response) {
         switch (response) {
             case ConsulResponse.Done(var _, var entries) -> {
                 for (int i = 0; i < entries.size(); i++) {
@@ -195,7 +195,7 @@ final class TransactionCall {
         return result;
     }
 
-    private void take(RegistryResponse.Refused refused) {
+    private void collect(RegistryResponse.Refused refused) {
         int position = changePositions.get(refused.operation());
         String subject = ((OnRegistry) steps.get(position)).subject();
         errors.put(

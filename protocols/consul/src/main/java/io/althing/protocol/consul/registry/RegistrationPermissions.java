@@ -52,7 +52,7 @@ public final class RegistrationPermissions {
                     throw new ApiException(
                             403,
                             "Permission denied: this needs WRITE for " + RegistryView.nodeName(node)
-                                    + ", or register it at the agent of the node, whose --token has that");
+                                    + ". Or register at the node's agent, whose --token must have it");
                 }
             }
             next.run();

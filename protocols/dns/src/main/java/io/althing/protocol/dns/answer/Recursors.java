@@ -113,18 +113,18 @@ public final class Recursors {
                                         .orElse(null)
                                 instanceof CNAMERecord alias
                         && !isServed.test(alias.getTarget())
-                ? () -> follow(response, alias.getTarget(), bytesMax)
+                ? () -> followAlias(response, alias.getTarget(), bytesMax)
                 : null;
     }
 
     private byte[] forward(Message query, boolean isUdp, int bytesMax) {
-        Message response = ask(query.clone(), isUdp).orElseGet(() -> DnsResponder.begin(query, Rcode.SERVFAIL));
+        Message response = resolve(query.clone(), isUdp).orElseGet(() -> DnsResponder.begin(query, Rcode.SERVFAIL));
         response.getHeader().setID(query.getHeader().getID());
         return response.toWire(bytesMax);
     }
 
-    private byte[] follow(Message response, Name target, int bytesMax) {
-        ask(Message.newQuery(Record.newRecord(target, response.getQuestion().getType(), DClass.IN)), true)
+    private byte[] followAlias(Message response, Name target, int bytesMax) {
+        resolve(Message.newQuery(Record.newRecord(target, response.getQuestion().getType(), DClass.IN)), true)
                 .ifPresent(found ->
                         found.getSection(Section.ANSWER).forEach(each -> response.addRecord(each, Section.ANSWER)));
         response.getHeader().setFlag(Flags.RA);
@@ -133,7 +133,7 @@ public final class Recursors {
 
     /// Queries the recursors in order, and returns the first valid answer. Returns no answer if too
     /// many queries are already waiting.
-    private Optional<Message> ask(Message query, boolean isUdp) {
+    private Optional<Message> resolve(Message query, boolean isUdp) {
         if (!waiting.tryAcquire()) {
             return Optional.empty();
         }

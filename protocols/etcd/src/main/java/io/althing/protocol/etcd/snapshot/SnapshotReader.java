@@ -31,7 +31,7 @@ public final class SnapshotReader {
     private static final long FIRST_TERM = 1;
 
     /// Progress is reported after this many records.
-    private static final int RECORDS_TOLD = 512;
+    private static final int RECORDS_PER_PROGRESS = 512;
 
     private static final int MODULES_MAX = 255;
 
@@ -118,7 +118,7 @@ public final class SnapshotReader {
     private void keys(BoltBucket boltBucket) throws IOException {
         var boltCursor = boltBucket.cursor();
         for (long count = 0; boltCursor.next(); count++) {
-            if (count % RECORDS_TOLD == 0) {
+            if (count % RECORDS_PER_PROGRESS == 0) {
                 progress.read(Math.min(file.readBytes(), file.sizeBytes()), file.sizeBytes());
             }
             var at = revisionKey(path, boltCursor.key());

@@ -123,7 +123,7 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
         var exact = new Interest(false, message.channel());
         channels.getOrDefault(message.channel(), Set.of()).forEach(each -> each.receive(exact, message, revision));
         patterns.forEach((pattern, receivers) -> {
-            AtomicLong steps = payerOf(receivers, stepsByUser);
+            AtomicLong steps = stepCounterOf(receivers, stepsByUser);
             try {
                 if (steps != null
                         && RedisGlob.matches(
@@ -139,7 +139,7 @@ public final class ChannelHub implements ChangeFeed.Listener, AutoCloseable {
     /// Returns the step counter to charge for matching a pattern: that of the first subscriber
     /// whose user has steps left. Subscribers before it are disconnected. Returns null if no user
     /// has steps left.
-    private static @Nullable AtomicLong payerOf(Set<Receiver> receivers, Map<String, AtomicLong> stepsByUser) {
+    private static @Nullable AtomicLong stepCounterOf(Set<Receiver> receivers, Map<String, AtomicLong> stepsByUser) {
         for (Receiver each : receivers) {
             AtomicLong steps = stepsByUser.computeIfAbsent(each.user(), _ -> new AtomicLong());
             if (steps.incrementAndGet() <= USER_STEPS_MAX) {

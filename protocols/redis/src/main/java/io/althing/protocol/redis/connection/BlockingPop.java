@@ -38,7 +38,8 @@ final class BlockingPop {
 
     PlannedReply attempt() {
         if (isAbandoned) {
-            return new Known(RedisReplies.failure("TRYAGAIN this member closes the connection: ask another one"));
+            return new Known(
+                    RedisReplies.failure("TRYAGAIN this member is closing the connection: connect to another member"));
         }
         // Start waiting before the attempt, so that a push right after the attempt is not missed.
         CompletableFuture<Boolean> next =

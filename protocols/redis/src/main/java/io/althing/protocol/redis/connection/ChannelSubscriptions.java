@@ -136,7 +136,7 @@ final class ChannelSubscriptions implements ChannelHub.Receiver {
     private void reserve(List<Interest> added) {
         if (added.stream().anyMatch(each -> each.name().length() > RedisDatabase.NAME_BYTES_MAX)) {
             throw new CommandException(
-                    "ERR a channel or a pattern can have " + RedisDatabase.NAME_BYTES_MAX + " bytes");
+                    "ERR a channel or a pattern can have at most " + RedisDatabase.NAME_BYTES_MAX + " bytes");
         }
         if (patterns + added.stream().filter(Interest::isPattern).count() > PATTERNS_MAX
                 || nameBytes

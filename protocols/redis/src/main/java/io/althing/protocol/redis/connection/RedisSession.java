@@ -166,7 +166,7 @@ final class RedisSession {
         try {
             check(words, label, own);
         } catch (CommandException | RequestException e) {
-            transaction.spoil();
+            transaction.markAborted();
             throw e;
         }
         if (own != null) {

@@ -21,7 +21,7 @@ final class RedisTransaction {
     private final List<RedisOperation.Watched> watched = new ArrayList<>();
     private long sizeBytes;
     private boolean isOpen;
-    private boolean isSpoilt;
+    private boolean isAborted;
 
     /// Whether a `WATCH` has failed. The next `EXEC` is then aborted, so that it cannot run without
     /// the condition if the client ignored the error.
@@ -46,21 +46,21 @@ final class RedisTransaction {
 
     private void requireClosed(String command) {
         if (isOpen) {
-            isSpoilt = true;
+            isAborted = true;
             throw new CommandException("ERR Command '" + command + "' not allowed inside a transaction");
         }
     }
 
     /// Records that a command was rejected. If a transaction is open, its `EXEC` will fail.
-    void spoil() {
-        isSpoilt = isOpen;
+    void markAborted() {
+        isAborted = isOpen;
     }
 
     private void count(RedisWords words) {
         long bytes = sizeBytes + RedisSession.sizeOf(words);
         if (bytes > RespDecoder.REQUEST_BYTES_MAX) {
-            spoil();
-            throw new CommandException("ERR a transaction and its watched keys can have "
+            markAborted();
+            throw new CommandException("ERR a transaction and its watched keys can have at most "
                     + RespDecoder.REQUEST_BYTES_MAX + " bytes: split it");
         }
         sizeBytes = bytes;
@@ -106,7 +106,7 @@ final class RedisTransaction {
             throw new CommandException("ERR EXEC without MULTI");
         }
         PlannedReply planned;
-        if (isSpoilt) {
+        if (isAborted) {
             planned = new PlannedReply.Known(
                     RedisReplies.failure("EXECABORT Transaction discarded because of previous errors."));
         } else if (isWatchLost) {
@@ -133,7 +133,7 @@ final class RedisTransaction {
         watched.clear();
         sizeBytes = 0;
         isOpen = false;
-        isSpoilt = false;
+        isAborted = false;
         isWatchLost = false;
     }
 }

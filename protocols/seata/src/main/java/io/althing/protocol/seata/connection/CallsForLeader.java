@@ -37,11 +37,11 @@ public final class CallsForLeader implements Controller {
 
     /// The interval between searches for calls. It is shorter than the delay before the leader's
     /// second attempt. The search is repeated because an application can connect at any time.
-    private static final long PASS_MILLIS = 250;
+    private static final long SCAN_INTERVAL_MILLIS = 250;
 
     private final ControllerContext context;
     private final Participants participants;
-    private final Set<CallKey> underWay = new HashSet<>();
+    private final Set<CallKey> inFlight = new HashSet<>();
 
     CallsForLeader(ControllerContext context, Participants participants) {
         this.context = context;
@@ -56,12 +56,12 @@ public final class CallsForLeader implements Controller {
     public CompletionStage<Long> reconcile(long nowMillis) {
         var status = context.member().status();
         if (status.leaderId() == status.memberId() || read(this::calls).isEmpty()) {
-            return Controller.next(PASS_MILLIS);
+            return Controller.next(SCAN_INTERVAL_MILLIS);
         }
         // Read again, linearizably: this member's state may lag and still show a finished transaction as running.
         return readLatest(this::calls)
                 .thenAccept(calls -> calls.forEach(this::call))
-                .handle((_, _) -> PASS_MILLIS);
+                .handle((_, _) -> SCAN_INTERVAL_MILLIS);
     }
 
     private <T> T read(Function<TransactionReader, T> read) {
@@ -74,7 +74,7 @@ public final class CallsForLeader implements Controller {
 
     private List<DueCall> calls(TransactionReader reader) {
         BiPredicate<String, CallKey> isLeftOut =
-                (participant, call) -> !participant.startsWith(BranchTarget.SCHEME) || underWay.contains(call);
+                (participant, call) -> !participant.startsWith(BranchTarget.SCHEME) || inFlight.contains(call);
         return reader.due(context.nowMillis() + AHEAD_MILLIS, CALLS_MAX, isLeftOut).stream()
                 .filter(due -> due.attempt() > 1 && participants.canFinish(due) && isUnreachable(reader, due))
                 .toList();
@@ -87,7 +87,7 @@ public final class CallsForLeader implements Controller {
 
     private void call(DueCall due) {
         var key = new CallKey(due.transaction(), due.branch());
-        underWay.add(key);
+        inFlight.add(key);
         var noResponse = CallOutcomes.failed("no response");
         Background.logFailure(context.await(participants
                         .call(due)
@@ -95,7 +95,7 @@ public final class CallsForLeader implements Controller {
                 // Report failures too: operators need the reason, and the next attempt must wait for its retry
                 // delay.
                 .thenCompose(outcome -> report(due, outcome))
-                .whenComplete((_, _) -> underWay.remove(key)));
+                .whenComplete((_, _) -> inFlight.remove(key)));
     }
 
     /// Writes the outcome of a call to the transaction log, under the branch's current attempt

@@ -124,8 +124,8 @@ public final class ClientConnectionHandler extends SimpleChannelInboundHandler<F
         resources.addAll(names);
         if (resources.size() > RESOURCES_MAX
                 || names.stream().anyMatch(name -> name.length() > BranchCall.TARGET_LENGTH_MAX)) {
-            throw new IllegalArgumentException("a client can register " + RESOURCES_MAX + " resources with names of "
-                    + BranchCall.TARGET_LENGTH_MAX + " characters");
+            throw new IllegalArgumentException("a client can register at most " + RESOURCES_MAX
+                    + " resources, with names of at most " + BranchCall.TARGET_LENGTH_MAX + " characters");
         }
         environment.participants().add(this, names);
     }

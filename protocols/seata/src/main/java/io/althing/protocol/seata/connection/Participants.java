@@ -114,7 +114,7 @@ public final class Participants implements ParticipantCaller {
     public CompletableFuture<CallOutcome> call(DueCall due) {
         if (due.tried() == TryState.FAILED) {
             return CompletableFuture.completedFuture(
-                    CallOutcomes.succeeded(due, "the application had undone it itself", new byte[0]));
+                    CallOutcomes.succeeded(due, "the application had already rolled the branch back", new byte[0]));
         }
         var target = BranchTarget.of(due.call());
         var connection = connection(due);
@@ -226,7 +226,7 @@ public final class Participants implements ParticipantCaller {
             case PhaseTwo_CommitFailed_XAER_NOTA_Retryable, PhaseTwo_RollbackFailed_XAER_NOTA_Retryable ->
                 due.attempt() < UNKNOWN_BRANCH_ATTEMPTS
                         ? CallOutcomes.failed(status.name())
-                        : CallOutcomes.succeeded(due, "the database does not know it any more", new byte[0]);
+                        : CallOutcomes.succeeded(due, "the database no longer knows the branch", new byte[0]);
             case PhaseTwo_CommitFailed_Unretryable, PhaseTwo_RollbackFailed_Unretryable ->
                 CallOutcomes.refused(status.name() + ": look into the log of the application");
             default -> CallOutcomes.failed(status.name());

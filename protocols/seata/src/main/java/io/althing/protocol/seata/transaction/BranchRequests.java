@@ -116,8 +116,8 @@ final class BranchRequests {
     private CompletableFuture<Long> requireSaga(Client client, String xid) {
         return log.read(client, reader -> {
             if (log.access().find(reader, client.caller(), xid).kind() != TransactionKind.SEATA_SAGA) {
-                throw new IllegalArgumentException("the cluster could not retry a saga within the transaction " + xid
-                        + ": start the state machine outside of a global transaction");
+                throw new IllegalArgumentException("the cluster would be unable to retry a saga within the transaction "
+                        + xid + ": start the state machine outside of a global transaction");
             }
             return reader.revision();
         });

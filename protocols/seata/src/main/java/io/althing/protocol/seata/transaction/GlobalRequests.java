@@ -108,13 +108,13 @@ final class GlobalRequests {
     CompletableFuture<GlobalReportResponse> report(Client client, GlobalReportRequest request) {
         var response = new GlobalReportResponse();
         return write(client, () -> SagaTranslation.report(request.getXid(), request.getGlobalStatus()), deadlineNanos())
-                .exceptionallyCompose(failure -> unless(TransactionRefusal.WRONG_KIND, failure))
+                .exceptionallyCompose(failure -> ignoreRefusal(TransactionRefusal.WRONG_KIND, failure))
                 .thenCompose(_ -> status(client, request))
                 .handle((status, failure) ->
                         failure == null ? ended(response, status.getGlobalStatus()) : undecided(response, failure));
     }
 
-    private static CompletableFuture<Long> unless(TransactionRefusal reason, Throwable failure) {
+    private static CompletableFuture<Long> ignoreRefusal(TransactionRefusal reason, Throwable failure) {
         return Failures.is(reason, failure)
                 ? CompletableFuture.completedFuture(0L)
                 : CompletableFuture.failedFuture(failure);
@@ -129,7 +129,7 @@ final class GlobalRequests {
     private CompletableFuture<Long> decide(Client client, String xid, boolean isCommit) {
         String reason = isCommit ? "" : "the application rolled it back";
         return write(client, () -> new TransactionOperation.Decide(xid, isCommit, reason), deadlineNanos())
-                .exceptionallyCompose(failure -> unless(TransactionRefusal.DECIDED, failure));
+                .exceptionallyCompose(failure -> ignoreRefusal(TransactionRefusal.DECIDED, failure));
     }
 
     /// Writes the operation, and retries temporary failures until the deadline. Clients treat every

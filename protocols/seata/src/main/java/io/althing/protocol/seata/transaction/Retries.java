@@ -29,16 +29,16 @@ record Retries(Executor executor) {
     /// passed.
     ///
     /// @param deadlineNanos the deadline, as a value of [System#nanoTime]
-    /// @param isRepeated decides whether a failure is retried
+    /// @param isRetryable decides whether a failure is retried
     @SuppressWarnings("FutureReturnValueIgnored") // The inner future is returned through thenCompose.
     <T> CompletableFuture<T> until(
-            long deadlineNanos, Predicate<Throwable> isRepeated, Supplier<CompletableFuture<T>> attempt) {
+            long deadlineNanos, Predicate<Throwable> isRetryable, Supplier<CompletableFuture<T>> attempt) {
         return attempt.get().exceptionallyCompose(failure -> {
-            if (!isRepeated.test(failure) || System.nanoTime() - deadlineNanos > 0) {
+            if (!isRetryable.test(failure) || System.nanoTime() - deadlineNanos > 0) {
                 return CompletableFuture.failedFuture(failure);
             }
             var later = CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, executor);
-            return CompletableFuture.supplyAsync(() -> until(deadlineNanos, isRepeated, attempt), later)
+            return CompletableFuture.supplyAsync(() -> until(deadlineNanos, isRetryable, attempt), later)
                     .thenCompose(result -> result);
         });
     }

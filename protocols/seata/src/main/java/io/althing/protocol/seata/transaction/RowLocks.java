@@ -27,7 +27,7 @@ final class RowLocks {
         if (keys != null) {
             if (keys.chars().filter(each -> each == ',' || each == ';').count() >= ROWS_MAX) {
                 throw new IllegalArgumentException(
-                        "a local transaction can lock " + ROWS_MAX + " rows: change fewer rows at once");
+                        "a local transaction can lock at most " + ROWS_MAX + " rows: change fewer rows at once");
             }
             for (String table : keys.split(";", -1)) {
                 int colon = table.indexOf(':');
@@ -44,7 +44,7 @@ final class RowLocks {
 
     private static String checked(String lock) {
         if (lock.length() > BranchSpec.LOCK_LENGTH_MAX) {
-            throw new IllegalArgumentException("the JDBC URL, the table and the primary key of a row can have "
+            throw new IllegalArgumentException("the JDBC URL, the table and the primary key of a row can have at most "
                     + BranchSpec.LOCK_LENGTH_MAX + " characters together");
         }
         return lock;

@@ -35,7 +35,7 @@ public final class MessageReader {
             short type = in.getShort();
             return type == MessageType.TYPE_SEATA_MERGE ? readGroup(in) : readOne(type, in);
         } catch (BufferUnderflowException e) {
-            throw new CorruptedFrameException("a message is shorter than it says", e);
+            throw new CorruptedFrameException("a message is malformed: it is shorter than its length fields say", e);
         }
     }
 

@@ -68,7 +68,8 @@ public final class SeataFrameDecoder extends ByteToMessageDecoder {
         byte compression = in.readByte();
         int id = in.readInt();
         if (headLength < Frame.HEAD_BYTES || headLength > in.capacity() || type >= TYPES.length) {
-            throw new CorruptedFrameException("the head of a frame has " + headLength + " bytes and the type " + type);
+            throw new CorruptedFrameException(
+                    "invalid frame header: it has " + headLength + " bytes and the type " + type);
         }
         if (TYPES[type] == Frame.Type.HEARTBEAT || TYPES[type] == Frame.Type.HEARTBEAT_RESPONSE) {
             return new Frame(TYPES[type], id, null);

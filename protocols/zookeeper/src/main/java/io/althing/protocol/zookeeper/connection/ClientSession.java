@@ -47,7 +47,7 @@ final class ClientSession {
     private boolean isReadOnly;
     private boolean isLocal;
     private long timeoutNanos;
-    private long heardNanos;
+    private long lastActivityNanos;
 
     /// The time at which the last successful renewal was sent.
     private long renewedNanos;
@@ -68,8 +68,8 @@ final class ClientSession {
         this.client = client;
     }
 
-    void heard() {
-        heardNanos = System.nanoTime();
+    void recordActivity() {
+        lastActivityNanos = System.nanoTime();
     }
 
     /// Handles the first frame of a connection: creates a session, or resumes a session from an
@@ -235,7 +235,7 @@ final class ClientSession {
     /// [#renewalEnded]. It also closes a connection that timed out or can no longer use its
     /// session. Called several times per session timeout.
     boolean isRenewalDue(long now) {
-        if (now - heardNanos > timeoutNanos) {
+        if (now - lastActivityNanos > timeoutNanos) {
             connection.abort();
             return false;
         }
@@ -258,7 +258,7 @@ final class ClientSession {
             return false;
         }
         long pauseNanos = Math.min(timeoutNanos / 4, RENEWAL_PAUSE_NANOS_MAX);
-        if (isEnding || isRenewing || heardNanos - renewedNanos <= 0 || now - renewedNanos < pauseNanos) {
+        if (isEnding || isRenewing || lastActivityNanos - renewedNanos <= 0 || now - renewedNanos < pauseNanos) {
             return false;
         }
         var known = new ZnodeTree(environment.member().store().keys(ZooKeeperModule.NUMBER))
@@ -299,7 +299,7 @@ final class ClientSession {
     void disconnected() {
         if (attachment != null) {
             environment.connections().remove(attachment.session(), connection);
-            if (!isEnding && !isReadOnly && heardNanos - renewedNanos > 0 && mayRenew()) {
+            if (!isEnding && !isReadOnly && lastActivityNanos - renewedNanos > 0 && mayRenew()) {
                 // Renew once more: the last renewal can be a third of the timeout older than the last request.
                 environment.member().keepAlive(attachment.session(), _ -> {});
             }

@@ -11,7 +11,7 @@ public final class ReadOnlyMode {
     private static final long DELAY_NANOS = 2_000_000_000L;
 
     private final Member member;
-    private long ledNanos = System.nanoTime();
+    private long leaderSeenNanos = System.nanoTime();
     private volatile boolean isOn;
 
     ReadOnlyMode(Member member) {
@@ -22,9 +22,9 @@ public final class ReadOnlyMode {
     public void update() {
         long now = System.nanoTime();
         if (member.status().leaderId() != 0) {
-            ledNanos = now;
+            leaderSeenNanos = now;
         }
-        isOn = now - ledNanos > DELAY_NANOS;
+        isOn = now - leaderSeenNanos > DELAY_NANOS;
     }
 
     public boolean isOn() {

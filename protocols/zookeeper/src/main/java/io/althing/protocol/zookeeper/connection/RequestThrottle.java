@@ -27,7 +27,7 @@ final class RequestThrottle {
 
     /// The request types that are never throttled, because they maintain the session or come before
     /// the user is known.
-    private static final Set<Integer> FREE = Set.of(OpCode.PING, OpCode.AUTH, OpCode.SASL, OpCode.CLOSE_SESSION);
+    private static final Set<Integer> UNTHROTTLED = Set.of(OpCode.PING, OpCode.AUTH, OpCode.SASL, OpCode.CLOSE_SESSION);
 
     private final ConnectionEnvironment environment;
     private final SessionConnection connection;
@@ -56,7 +56,7 @@ final class RequestThrottle {
     ///
     /// @param resume the task to run when the wait is over
     boolean admit(Request next, Runnable resume) {
-        if (FREE.contains(next.type())) {
+        if (UNTHROTTLED.contains(next.type())) {
             return true;
         }
         long pauseNanos = meter.pauseNanos();
@@ -114,7 +114,7 @@ final class RequestThrottle {
     private void waited(Runnable resume) {
         isWaiting = false;
         if (connection.isOpen()) {
-            connection.session().heard();
+            connection.session().recordActivity();
         }
         if (meter.pauseNanos() > 0) {
             connection.write(environment

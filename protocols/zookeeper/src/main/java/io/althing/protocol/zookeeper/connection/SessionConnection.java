@@ -101,7 +101,7 @@ final class SessionConnection extends SimpleChannelInboundHandler<Object> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, Object message) throws IOException {
-        session.heard();
+        session.recordActivity();
         environment.counts().received();
         counts.received();
         environment.traffic().received(message instanceof ByteBuf frame ? frame.readableBytes() : 0);

@@ -85,9 +85,9 @@ public final class TrafficCounts {
 
     /// Counts a response if it is stale or reports throttling.
     ///
-    /// @param isHeard whether the client is still connected
-    void responded(Response response, boolean isHeard) {
-        if (!isHeard) {
+    /// @param isConnected whether the client is still connected
+    void responded(Response response, boolean isConnected) {
+        if (!isConnected) {
             count(Event.STALE_REPLIES, 1);
         } else if (response.error() == ZooKeeperError.THROTTLED.code()) {
             count(Event.THROTTLED_OPS, 1);
