@@ -207,7 +207,7 @@ final class RocketMqService extends MessagingServiceGrpc.MessagingServiceImplBas
 
     private static CompletableFuture<SyncLiteSubscriptionResponse> refuseLiteTopics(
             ClientCall client, SyncLiteSubscriptionRequest request) {
-        throw new StatusException(Code.UNSUPPORTED, "there are no lite topics");
+        throw new StatusException(Code.UNSUPPORTED, "lite topics are not supported: use an ordinary topic");
     }
 
     /// Answers a heartbeat. An unknown client gets an error, which makes it send its settings

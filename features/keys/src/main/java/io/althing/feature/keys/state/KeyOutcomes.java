@@ -80,7 +80,7 @@ public final class KeyOutcomes {
     static void requireRunning(Workspace keys, TxId transaction, String user) {
         requirePlausible(keys, transaction);
         if (find(keys, transaction, user) != null) {
-            throw KeysReason.ENDED.because("the transaction has ended: Rollback tells how");
+            throw KeysReason.ENDED.because("the transaction has ended: call Rollback to learn its outcome");
         }
         if (transaction.dueMillis() <= keys.timeMillis()) {
             throw KeysReason.TIMED_OUT.because("the transaction has passed its deadline, and did not commit");

@@ -112,6 +112,6 @@ public final class TransactionCoordinator implements Controller {
     @Override
     public void close() {
         participants.setCoordinating(false);
-        unanswered.forEach(call -> call.complete(CallOutcomes.failed("this member leads no more")));
+        unanswered.forEach(call -> call.complete(CallOutcomes.failed("this member is no longer the leader")));
     }
 }

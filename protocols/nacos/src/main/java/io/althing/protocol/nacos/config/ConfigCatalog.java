@@ -32,7 +32,7 @@ public record ConfigCatalog(NacosConfigs configs) {
 
     /// The reserved group of the file that stores the name and description of a tenant. It cannot
     /// collide with a real group, because Nacos allows no `@` in groups.
-    private static final String OF_TENANTS = "@nacos";
+    private static final String TENANT_GROUP = "@nacos";
 
     private static final String DESCRIPTION = "description";
 
@@ -63,7 +63,7 @@ public record ConfigCatalog(NacosConfigs configs) {
     public CompletableFuture<Part<Release>> search(Caller caller, FileFilter filter, long skipped, int limit) {
         return configs.access().list(caller, reader -> {
             List<NamespaceId> found = readable(reader, caller)
-                    .filter(id -> !id.application().equals(OF_TENANTS))
+                    .filter(id -> !id.application().equals(TENANT_GROUP))
                     .filter(id -> filter.matches(id) && reader.current(id).release() != 0)
                     .filter(id -> !filter.needsFile() || matches(reader, filter, id))
                     .toList();
@@ -93,7 +93,7 @@ public record ConfigCatalog(NacosConfigs configs) {
         String environment = NacosConfigs.environment(tenant);
         return readable(reader, caller)
                 .filter(id -> id.environment().equals(environment)
-                        && !id.application().equals(OF_TENANTS));
+                        && !id.application().equals(TENANT_GROUP));
     }
 
     private Stream<NamespaceId> readable(ConfigReader reader, Caller caller) {
@@ -176,7 +176,7 @@ public record ConfigCatalog(NacosConfigs configs) {
             readable(reader, caller)
                     .filter(id -> reader.current(id).release() != 0)
                     .forEach(id -> {
-                        boolean isDescription = id.application().equals(OF_TENANTS);
+                        boolean isDescription = id.application().equals(TENANT_GROUP);
                         counts.merge(NacosConfigs.tenant(id), isDescription ? 0 : 1, Integer::sum);
                         if (isDescription) {
                             described.put(
@@ -198,15 +198,18 @@ public record ConfigCatalog(NacosConfigs configs) {
     public CompletableFuture<?> nameTenant(Caller caller, String id, String name, String description, boolean isNew) {
         var file = new NamespaceFile(FileFormat.TEXT, name, new TreeMap<>(Map.of(DESCRIPTION, description)));
         return configs.access()
-                .write(caller, "", new ConfigOperation.Publish(ofTenant(id), file, isNew ? 0 : ConfigOperation.ANY, 0));
+                .write(
+                        caller,
+                        "",
+                        new ConfigOperation.Publish(tenantFile(id), file, isNew ? 0 : ConfigOperation.ANY, 0));
     }
 
     /// Removes the name and description of a tenant. As in Nacos, the files of the tenant are kept.
     public CompletableFuture<?> removeTenant(Caller caller, String id) {
-        return configs.remove(caller, ofTenant(id), "", "");
+        return configs.remove(caller, tenantFile(id), "", "");
     }
 
-    private NamespaceId ofTenant(String id) {
-        return configs.namespace(id, OF_TENANTS, "namespace");
+    private NamespaceId tenantFile(String id) {
+        return configs.namespace(id, TENANT_GROUP, "namespace");
     }
 }

@@ -34,7 +34,7 @@ public final class NacosConfigs {
     /// The environment that stores the tenant named `default`. In Nacos that is an ordinary tenant,
     /// but here the environment `default` already stores the public tenant. The name cannot
     /// collide, because Nacos allows no `@` in tenants.
-    private static final String OF_DEFAULT_TENANT = "@" + NamespaceId.DEFAULT;
+    private static final String DEFAULT_TENANT_ENVIRONMENT = "@" + NamespaceId.DEFAULT;
 
     private static final String DEFAULT_GROUP = "DEFAULT_GROUP";
 
@@ -73,10 +73,10 @@ public final class NacosConfigs {
         String given = tenant == null ? "" : tenant.trim();
         return switch (given) {
             case "", PUBLIC_TENANT -> NamespaceId.DEFAULT;
-            case NamespaceId.DEFAULT -> OF_DEFAULT_TENANT;
-            case OF_DEFAULT_TENANT ->
+            case NamespaceId.DEFAULT -> DEFAULT_TENANT_ENVIRONMENT;
+            case DEFAULT_TENANT_ENVIRONMENT ->
                 throw new IllegalArgumentException(
-                        OF_DEFAULT_TENANT + " is the environment of the tenant default: name that tenant");
+                        DEFAULT_TENANT_ENVIRONMENT + " is the environment of the tenant default: name that tenant");
             default -> given;
         };
     }
@@ -85,7 +85,7 @@ public final class NacosConfigs {
     public static String tenant(NamespaceId file) {
         return switch (file.environment()) {
             case NamespaceId.DEFAULT -> "";
-            case OF_DEFAULT_TENANT -> NamespaceId.DEFAULT;
+            case DEFAULT_TENANT_ENVIRONMENT -> NamespaceId.DEFAULT;
             default -> file.environment();
         };
     }

@@ -19,7 +19,7 @@ public final class ChangeNotifier {
     private boolean isDue;
 
     @GuardedBy("this")
-    private boolean isUnderWay;
+    private boolean isInFlight;
 
     /// @param executor the executor on which notifications are built and sent
     /// @param request builds a notification from the latest state
@@ -33,10 +33,10 @@ public final class ChangeNotifier {
     public void changed() {
         synchronized (this) {
             isDue = true;
-            if (isUnderWay) {
+            if (isInFlight) {
                 return;
             }
-            isUnderWay = true;
+            isInFlight = true;
         }
         execute();
     }
@@ -64,7 +64,7 @@ public final class ChangeNotifier {
 
     private void acknowledged() {
         synchronized (this) {
-            isUnderWay = isDue;
+            isInFlight = isDue;
             if (!isDue) {
                 return;
             }

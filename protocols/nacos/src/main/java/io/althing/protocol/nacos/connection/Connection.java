@@ -42,7 +42,7 @@ public final class Connection {
     private final Map<String, Push> pushes = new HashMap<>();
 
     /// Whether the client connected after the member had begun to stop.
-    volatile boolean isTooLate;
+    volatile boolean isOpenedWhileDraining;
 
     @GuardedBy("this")
     private Description description = Description.NONE;

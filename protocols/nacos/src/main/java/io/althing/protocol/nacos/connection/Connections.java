@@ -43,7 +43,7 @@ public final class Connections extends ServerTransportFilter implements ServerIn
         String user = transport.get(AuthenticationInterceptor.CERTIFICATE_USER);
         var connection =
                 new Connection(member + "_" + last.incrementAndGet(), Objects.requireNonNullElse(user, ""), timers);
-        connection.isTooLate = isDraining;
+        connection.isOpenedWhileDraining = isDraining;
         open.add(connection);
         return transport.toBuilder().set(ATTRIBUTE, connection).build();
     }

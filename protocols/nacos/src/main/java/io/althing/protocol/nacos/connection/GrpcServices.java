@@ -121,7 +121,7 @@ public final class GrpcServices {
         RequestHandler<?, ?> handler = handlers.get(payload.type());
         if (!member.isCaughtUp()) {
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is starting"));
-        } else if (connection.isTooLate) {
+        } else if (connection.isOpenedWhileDraining) {
             // A client that was asked to move can pick this member again. This error makes it try the next member.
             respond(call, ErrorResponse.build(NacosException.INVALID_SERVER_STATUS, "the member is stopping"));
         } else if (payload.type().equals(ServerCheckRequest.class.getSimpleName())) {

@@ -83,7 +83,7 @@ final class RegistryWrites {
                 new IllegalArgumentException(RegistryRequest.SPELLINGS_MAX + " services have the name \""
                         + refused.name() + "\" in other cases: use one of their spellings");
             case NO_SUCH_LEASE -> refusal("the connection was lost: connect again");
-            case CHANGED -> refusal("another client has changed the instance in this moment: try again");
+            case CHANGED -> refusal("another client has changed the instance at the same time: try again");
             case NO_SUCH_NODE, NO_SUCH_INSTANCE, NO_SUCH_CHECK, CHECK_IS_CRITICAL ->
                 refusal(refused.reason() + " " + refused.name());
         };

@@ -39,11 +39,12 @@ public final class Messages {
             new Expansion().countJson(json);
             T value = JSON.readValue(json, type);
             if (value == null) {
-                throw new IllegalArgumentException("the body is no " + type.getSimpleName() + " but null");
+                throw new IllegalArgumentException("the body is not a valid " + type.getSimpleName() + ": it is null");
             }
             return value;
         } catch (IOException e) {
-            throw new IllegalArgumentException("the body is no " + type.getSimpleName() + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "the body is not a valid " + type.getSimpleName() + ": " + e.getMessage(), e);
         }
     }
 

@@ -49,7 +49,8 @@ final class AwaitedReplies {
                         Consistency.SERIALIZABLE,
                         keys -> Observed.of(
                                 end(new MessagingReader(keys)), MessagingReader.changesOfQueue(TOPIC.name(), 0)),
-                        Observer.of(end -> connection.inOrder.execute(() -> passOn(end)), _ -> hasEnded = true));
+                        Observer.of(
+                                end -> connection.inOrder.execute(() -> forwardReplies(end)), _ -> hasEnded = true));
     }
 
     /// Makes sure that the connection of the call receives the replies addressed to the given
@@ -68,7 +69,7 @@ final class AwaitedReplies {
         return reader.queue(TOPIC.name(), 0).nextOffset();
     }
 
-    private void passOn(long end) {
+    private void forwardReplies(long end) {
         while (next < end) {
             var replies = access.readNow(reader -> reader.messages(TOPIC.name(), 0, next, MESSAGES_MAX, BYTES_MAX));
             next = replies.isEmpty() ? end : replies.getLast().position().offset() + 1;

@@ -54,7 +54,7 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
 
     /// If a closed connection has at most this many bytes of queued requests, they are always
     /// served. This covers the final offset commits of a consumer that stops.
-    private static final int FEW_BYTES = 256 << 10;
+    private static final int ALWAYS_SERVED_BYTES = 256 << 10;
 
     private static final long TURN_NANOS = 1_000_000;
 
@@ -107,7 +107,8 @@ final class ClassicConnection extends SimpleChannelInboundHandler<RemotingFrame>
     private void disconnected() {
         long left = waitingBytes.get();
         boolean isTooMuch = broker.abandonedBytes.addAndGet(left) > ABANDONED_BYTES_MAX;
-        dropsRequests = left > FEW_BYTES && (isTooMuch || client.meter().pauseNanos() > 0);
+        dropsRequests =
+                left > ALWAYS_SERVED_BYTES && (isTooMuch || client.meter().pauseNanos() > 0);
         inOrder.execute(() -> {
             broker.abandonedBytes.addAndGet(-left);
             closed();

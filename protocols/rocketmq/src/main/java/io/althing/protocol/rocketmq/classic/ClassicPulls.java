@@ -92,7 +92,8 @@ final class ClassicPulls {
             return wanted.filter();
         }
         if (type.equals("SQL92") || !CHECKING_TAGS.contains(request.language())) {
-            throw RemotingResult.NO_SUBSCRIPTION.because("this member learns the filter with the next heartbeat");
+            throw RemotingResult.NO_SUBSCRIPTION.because(
+                    "this member does not know the consumer's filter yet: retry after the next heartbeat");
         }
         return MessageFilter.ALL;
     }

@@ -77,7 +77,8 @@ public final class OffsetRequests {
             case BEGINNING -> state.firstOffset();
             case END -> state.nextOffset();
             case TIMESTAMP -> reader.offsetAt(topic, queue, WireTimes.millis(request.getTimestamp()));
-            case UNRECOGNIZED -> throw new StatusException(Code.BAD_REQUEST, "there is no such policy");
+            case UNRECOGNIZED ->
+                throw new StatusException(Code.BAD_REQUEST, "the offset policy must be BEGINNING, END or TIMESTAMP");
         };
     }
 }

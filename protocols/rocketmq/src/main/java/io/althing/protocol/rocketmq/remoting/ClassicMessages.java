@@ -117,7 +117,8 @@ public final class ClassicMessages {
             }
             return Bytes.wrap(plain);
         } catch (IOException e) {
-            throw RemotingResult.BAD_MESSAGE.because("the body is not in zlib: " + e.getMessage());
+            throw RemotingResult.BAD_MESSAGE.because(
+                    "the body is marked as compressed, but is not valid zlib: " + e.getMessage());
         }
     }
 

@@ -52,7 +52,8 @@ public final class RemotingCodec extends ByteToMessageDecoder {
             // Discard the remaining bytes, or Netty would decode them again when the connection closes.
             in.skipBytes(in.readableBytes());
             throw new CorruptedFrameException(
-                    "this is no frame of RocketMQ's classic protocol of at most " + FRAME_BYTES_MAX + " bytes", e);
+                    "the data is not a frame of RocketMQ's classic protocol of at most " + FRAME_BYTES_MAX + " bytes",
+                    e);
         }
     }
 

@@ -9,14 +9,14 @@ import java.util.concurrent.atomic.LongAdder;
 /// Converts the failures of requests into statuses, and counts the failures that are not the
 /// client's fault. Thread-safe.
 public final class CountedFailures {
-    private static final Set<Code> OF_CLUSTER =
+    private static final Set<Code> SERVER_ERRORS =
             EnumSet.of(Code.HA_NOT_AVAILABLE, Code.INTERNAL_ERROR, Code.TOO_MANY_REQUESTS);
 
     private final LongAdder errors = new LongAdder();
 
     public Status statusOf(Throwable failure) {
         Status status = Statuses.of(failure);
-        if (OF_CLUSTER.contains(status.getCode())) {
+        if (SERVER_ERRORS.contains(status.getCode())) {
             errors.increment();
         }
         return status;

@@ -130,7 +130,9 @@ public final class MessageCodec {
             checkLength(plain.length);
             return Bytes.wrap(plain);
         } catch (IOException e) {
-            throw new StatusException(Code.MESSAGE_CORRUPTED, "the body is not in GZIP: " + e.getMessage());
+            throw new StatusException(
+                    Code.MESSAGE_CORRUPTED,
+                    "the body is marked as compressed, but is not valid GZIP: " + e.getMessage());
         }
     }
 

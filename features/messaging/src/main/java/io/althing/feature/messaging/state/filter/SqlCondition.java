@@ -39,33 +39,33 @@ final class SqlCondition {
     /// @throws IllegalArgumentException if the text is not valid; the message names the wrong part
     static Condition parse(String text) {
         var parser = new SqlCondition(new SqlTokens(text));
-        var condition = parser.or();
+        var condition = parser.parseOr();
         if (parser.tokens.peek().kind() != SqlTokens.Kind.END) {
             throw new IllegalArgumentException("the condition needs AND or OR before " + parser.tokens.peek());
         }
         return condition;
     }
 
-    private Condition or() {
+    private Condition parseOr() {
         var parts = new ArrayList<Condition>();
         do {
-            parts.add(and());
+            parts.add(parseAnd());
         } while (tokens.skip("OR"));
-        return first(parts, Truth.TRUE);
+        return combine(parts, Truth.TRUE);
     }
 
-    private Condition and() {
+    private Condition parseAnd() {
         var parts = new ArrayList<Condition>();
         do {
-            parts.add(not());
+            parts.add(parseNot());
         } while (tokens.skip("AND"));
-        return first(parts, Truth.FALSE);
+        return combine(parts, Truth.FALSE);
     }
 
     /// Combines conditions with OR if `decisive` is true, and with AND if it is false. The result
     /// is `decisive` if any part has that value. Otherwise it is unknown if any part is unknown,
     /// and else the opposite of `decisive`.
-    private static Condition first(List<Condition> parts, Truth decisive) {
+    private static Condition combine(List<Condition> parts, Truth decisive) {
         return parts.size() == 1
                 ? parts.getFirst()
                 : message -> {
@@ -81,15 +81,15 @@ final class SqlCondition {
                 };
     }
 
-    private Condition not() {
+    private Condition parseNot() {
         if (++depth > DEPTH_MAX) {
             throw new IllegalArgumentException("the condition has more than " + DEPTH_MAX + " levels");
         }
         Condition condition;
         if (tokens.skip("NOT")) {
-            condition = not(not());
+            condition = not(parseNot());
         } else if (tokens.skip("(")) {
-            condition = or();
+            condition = parseOr();
             tokens.expect(")");
         } else {
             condition = comparison();
@@ -137,7 +137,7 @@ final class SqlCondition {
             var from = ordered(left, operand(), sign, order -> order >= 0);
             tokens.expect("AND");
             var to = ordered(left, operand(), sign, order -> order <= 0);
-            return first(List.of(from, to), Truth.FALSE);
+            return combine(List.of(from, to), Truth.FALSE);
         }
         tokens.expect("IN");
         tokens.expect("(");
@@ -146,7 +146,7 @@ final class SqlCondition {
             values.add(equal(left, operand()));
         } while (tokens.skip(","));
         tokens.expect(")");
-        return first(values, Truth.TRUE);
+        return combine(values, Truth.TRUE);
     }
 
     private static Condition equal(SqlOperand left, SqlOperand right) {

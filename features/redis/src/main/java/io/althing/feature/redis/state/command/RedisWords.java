@@ -15,7 +15,7 @@ public record RedisWords(List<Bytes> words) {
 
     /// Unsupported commands that users of Redis as a cache or a queue typically send first. The
     /// error for them explains why they are not supported.
-    private static final List<String> OF_OTHER_USES = List.of(
+    private static final List<String> CACHE_AND_QUEUE_COMMANDS = List.of(
             "sadd srem smembers sismember scard xadd xread xreadgroup xgroup pfadd setbit getbit geoadd save bgsave"
                     .split(" ", -1));
 
@@ -128,7 +128,7 @@ public record RedisWords(List<Bytes> words) {
             arguments.append('\'').append(word, 0, length).append("' ");
         }
         return new CommandException("ERR unknown command '" + quoted(0) + "', with args beginning with: " + arguments
-                + (OF_OTHER_USES.contains(name())
+                + (CACHE_AND_QUEUE_COMMANDS.contains(name())
                         ? "- Althing serves Redis' locks and counters, and is no cache: keep other data in Redis"
                         : ""));
     }

@@ -80,7 +80,7 @@ final class LuaOperators {
             };
         }
         Double number = LuaValues.toNumber(run, value);
-        Object result = number != null ? (Object) (-number) : handled(run, "__unm", value, value);
+        Object result = number != null ? (Object) (-number) : callMetamethod(run, "__unm", value, value);
         if (result == null) {
             throw typeError(run, "perform arithmetic on", value, source.operand());
         }
@@ -116,7 +116,7 @@ final class LuaOperators {
                 default -> StrictMath.pow(a, b);
             };
         }
-        Object result = handled(run, "__" + source.operator().name().toLowerCase(Locale.ROOT), left, right);
+        Object result = callMetamethod(run, "__" + source.operator().name().toLowerCase(Locale.ROOT), left, right);
         if (result == null) {
             throw typeError(
                     run, "perform arithmetic on", a == null ? left : right, a == null ? source.left() : source.right());
@@ -131,7 +131,7 @@ final class LuaOperators {
             run.allocate(ScriptRun.STRING_BYTES + a.length() + b.length());
             return a.concat(b);
         }
-        Object result = handled(run, "__concat", left, right);
+        Object result = callMetamethod(run, "__concat", left, right);
         if (result == null) {
             throw typeError(run, "concatenate", a == null ? left : right, a == null ? source.left() : source.right());
         }
@@ -140,7 +140,7 @@ final class LuaOperators {
 
     /// Calls the metamethod of the left operand, or else of the right operand. Returns its result,
     /// or null if neither operand has the metamethod.
-    private static @Nullable Object handled(ScriptRun run, String event, Object left, Object right) {
+    private static @Nullable Object callMetamethod(ScriptRun run, String event, Object left, Object right) {
         Object handler = metamethod(run, left, event);
         handler = LuaValues.isNil(handler) ? metamethod(run, right, event) : handler;
         return LuaValues.isNil(handler) ? null : LuaValues.first(call(run, handler, null, left, right));
@@ -148,7 +148,7 @@ final class LuaOperators {
 
     /// Calls a comparison metamethod, and returns its result. Returns null unless both operands
     /// have the same metamethod.
-    private static @Nullable Boolean compared(ScriptRun run, String event, Object left, Object right) {
+    private static @Nullable Boolean callComparison(ScriptRun run, String event, Object left, Object right) {
         Object handler = metamethod(run, left, event);
         return LuaValues.isNil(handler) || !handler.equals(metamethod(run, right, event))
                 ? null
@@ -156,7 +156,7 @@ final class LuaOperators {
     }
 
     private static boolean areEqual(ScriptRun run, Object left, Object right) {
-        return LuaValues.areRawEqual(run, left, right) || Boolean.TRUE.equals(compared(run, "__eq", left, right));
+        return LuaValues.areRawEqual(run, left, right) || Boolean.TRUE.equals(callComparison(run, "__eq", left, right));
     }
 
     static boolean isLess(ScriptRun run, Object left, Object right, boolean orEqual) {
@@ -166,8 +166,8 @@ final class LuaOperators {
             run.scan(Math.min(a.length(), b.length()));
             return a.compareTo(b) < (orEqual ? 1 : 0);
         }
-        Boolean result = compared(run, orEqual ? "__le" : "__lt", left, right);
-        Boolean opposite = result == null && orEqual ? compared(run, "__lt", right, left) : null;
+        Boolean result = callComparison(run, orEqual ? "__le" : "__lt", left, right);
+        Boolean opposite = result == null && orEqual ? callComparison(run, "__lt", right, left) : null;
         if (result != null) {
             return result;
         } else if (opposite != null) {

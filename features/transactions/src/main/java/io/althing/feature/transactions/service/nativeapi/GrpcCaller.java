@@ -81,7 +81,7 @@ public final class GrpcCaller implements ParticipantCaller, AutoCloseable {
 
                     @Override
                     public void onCompleted() {
-                        outcome.complete(CallOutcomes.failed("the participant responds without an answer"));
+                        outcome.complete(CallOutcomes.failed("the participant ended the call without an answer"));
                     }
                 });
     }
