@@ -31,11 +31,11 @@ final class AgentHttpApi implements HttpHandler {
     @Limit(of = "bodies that an agent is receiving or sending", unit = Limit.Unit.BYTES, beyond = "status 429")
     private static final int HELD_BYTES_MAX = 64 << 20;
 
-    private static final Duration FIRST = Duration.ofSeconds(10);
+    private static final Duration FIRST_RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
     /// The timeout of a request that is forwarded to a member. It is longer than the longest wait
     /// of a blocking query.
-    private static final Duration FORWARDED = Duration.ofMinutes(11);
+    private static final Duration FORWARD_TIMEOUT = Duration.ofMinutes(11);
 
     private final Servers servers;
     private final QueryCache cache;
@@ -123,7 +123,9 @@ final class AgentHttpApi implements HttpHandler {
         try {
             return respond(exchange, body);
         } catch (IOException e) {
-            return ServerResponse.text(500, "No member of the cluster responds: " + e);
+            return ServerResponse.text(
+                    500,
+                    "No member of the cluster responds: " + e + ". Check that the members in --server are running");
         } catch (ApiException e) {
             return ServerResponse.text(e.status(), e.text());
         } catch (IllegalArgumentException e) {
@@ -158,12 +160,12 @@ final class AgentHttpApi implements HttpHandler {
         if (!isRead && exchange.getRequestHeaders().containsKey(CheckRunner.HEADER)) {
             // Any client that may write to the registry can choose the request that a health check sends, so such
             // requests may only read.
-            return ServerResponse.text(403, "Permission denied: a health check changes nothing through an agent");
+            return ServerResponse.text(403, "Permission denied: a health check may send only GET requests to an agent");
         }
         if (ownAgent.needsPermission(method, request)) {
             // Let a member check the permission. If it is granted, the member answers 501, because only the agent
             // can execute this request.
-            ServerResponse checked = servers.send(method, ofThisNode(request).uri(), token, body, Servers.SHORT);
+            ServerResponse checked = servers.send(method, withAgentNode(request).uri(), token, body, Servers.SHORT);
             if (checked.status() != 501) {
                 return checked;
             }
@@ -175,7 +177,7 @@ final class AgentHttpApi implements HttpHandler {
         Map<String, List<String>> commands = method.equals("PUT") ? scripts.commandsIn(request.path(), body) : Map.of();
         if (!commands.isEmpty()) {
             return isFromLocalProgram(exchange)
-                    ? scripts.register(commands, ofThisNode(request).uri(), token, body)
+                    ? scripts.register(commands, withAgentNode(request).uri(), token, body)
                     : ServerResponse.text(
                             403, "Permission denied: only local programs register scripts, over loopback");
         }
@@ -183,11 +185,11 @@ final class AgentHttpApi implements HttpHandler {
                 && (request.path().startsWith("/v1/catalog/") || request.path().startsWith("/v1/health/"))
                 && !request.has("consistent")
                 && !request.has("max_stale");
-        ApiQuery nearest = request.value("near").equals("_agent") ? ofThisNode(request) : request;
+        ApiQuery nearest = request.value("near").equals("_agent") ? withAgentNode(request) : request;
         ServerResponse cached = isCached ? cached(nearest, token) : null;
         return cached != null
                 ? cached
-                : servers.send(method, ofThisNode(request).uri(), token, body, FORWARDED);
+                : servers.send(method, withAgentNode(request).uri(), token, body, FORWARD_TIMEOUT);
     }
 
     private static boolean isFromLocalProgram(HttpExchange exchange) {
@@ -197,19 +199,19 @@ final class AgentHttpApi implements HttpHandler {
     /// Adds the parameter that makes a member answer as if it were the agent of this node. Cached
     /// queries get it only when they need it, because members share the work for identical queries
     /// from many agents.
-    private ApiQuery ofThisNode(ApiQuery request) {
+    private ApiQuery withAgentNode(ApiQuery request) {
         return request.without("agent-node").with("agent-node", node);
     }
 
     private @Nullable ServerResponse cached(ApiQuery request, String token) throws IOException {
         String uri = request.without("index", "wait", "stale", "cached").uri();
         try {
-            Duration time = request.index() == 0 ? FIRST : request.waitTime();
+            Duration time = request.index() == 0 ? FIRST_RESPONSE_TIMEOUT : request.waitTime();
             CachedResponse cached = cache.get(uri, token, request.index(), time);
             return cached == null ? null : withAge(cached);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("the agent stops", e);
+            throw new IOException("the agent is stopping", e);
         }
     }
 

@@ -64,13 +64,13 @@ record AgentOptions(
               --host-whitelist NAME,...
                                      host names that HTTP requests may be for, or *. By default, --http on
                                      loopback accepts localhost, IP addresses and the name in --http
-              --dns HOST:PORT        where they find DNS, over UDP and TCP; default: 127.0.0.1:8600
+              --dns HOST:PORT        where applications find DNS, over UDP and TCP; default: 127.0.0.1:8600
               --domain NAME          the domain of DNS names; default: consul
               --recursors IP,...     resolvers for names outside of the domain, each with :PORT if that is not 53
               --recursion-networks NET,...
                                      networks whose clients may ask for such names, besides this machine
               --config-dir DIR       Consul's files with services and checks, *.hcl and *.json; changes are noticed
-              --datacenter NAME      as the members have it; default: dc1
+              --datacenter NAME      the data centre of the members; default: dc1
               --token TOKEN          for the agent's own requests; better in $ALTHING_AGENT_TOKEN
               --data-dir DIR         for the cache and the commands of script checks; default: althing-agent
               --check-networks NET,...

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class CachedDirectory implements DnsDirectory {
     /// How long a lookup waits for a response that is not cached yet. It is shorter than the
     /// timeout of DNS resolvers.
-    private static final Duration FIRST = Duration.ofSeconds(2);
+    private static final Duration FIRST_RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final String SERVICES = "/v1/catalog/services";
     private static final String HEALTH = "/v1/health/service/";
@@ -59,14 +59,14 @@ final class CachedDirectory implements DnsDirectory {
     private JsonElement get(String path) {
         String uri = datacenter.isEmpty() ? path : path + "?dc=" + ApiQuery.encoded(datacenter);
         try {
-            CachedResponse cached = cache.get(uri, token, 0, FIRST);
+            CachedResponse cached = cache.get(uri, token, 0, FIRST_RESPONSE_TIMEOUT);
             if (cached == null || cached.response().status() != 200) {
                 throw new IllegalStateException("no response to " + uri);
             }
             return JsonParser.parseString(cached.response().text());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("the agent stops", e);
+            throw new IllegalStateException("the agent is stopping", e);
         } catch (JsonParseException e) {
             throw new IllegalStateException("no JSON from " + uri, e);
         }
@@ -117,7 +117,8 @@ final class CachedDirectory implements DnsDirectory {
             return null;
         }
         try {
-            ServerResponse response = cache.ask("/v1/query/" + ApiQuery.encoded(name) + "/execute", token, FIRST);
+            ServerResponse response = cache.getUncached(
+                    "/v1/query/" + ApiQuery.encoded(name) + "/execute", token, FIRST_RESPONSE_TIMEOUT);
             if (response.status() == 404 || response.status() == 403) {
                 return null;
             }
@@ -147,7 +148,7 @@ final class CachedDirectory implements DnsDirectory {
             return cache.known(uri, token);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("the agent stops", e);
+            throw new IllegalStateException("the agent is stopping", e);
         }
     }
 

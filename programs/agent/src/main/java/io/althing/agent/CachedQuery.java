@@ -103,14 +103,14 @@ final class CachedQuery {
                 if (response.status() < 500 && response.status() != OVERLOADED) {
                     // The index can go down after the cluster was restored from a backup. Start again from 0 then.
                     index = response.index() < index ? 0 : response.index();
-                    isWanted = received(response);
+                    isWanted = onResponse(response);
                     continue;
                 }
             } catch (IOException _) {
                 // Handled below, like an error status.
             }
             index = 0;
-            lost();
+            onRefreshFailed();
         }
     }
 
@@ -137,7 +137,7 @@ final class CachedQuery {
 
     /// Handles a failed refresh, and pauses before the retry. Clients keep getting the last
     /// response. If there is none in memory, it is loaded from disk.
-    private void lost() {
+    private void onRefreshFailed() {
         lock.lock();
         try {
             if (cached == null) {
@@ -165,7 +165,7 @@ final class CachedQuery {
     }
 
     /// Stores a new response and wakes the waiting clients. Returns whether to keep refreshing.
-    private boolean received(ServerResponse response) {
+    private boolean onResponse(ServerResponse response) {
         CachedResponse received = new CachedResponse(response, clock.millis());
         lock.lock();
         try {

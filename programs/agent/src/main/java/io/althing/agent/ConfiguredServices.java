@@ -103,11 +103,11 @@ final class ConfiguredServices {
     }
 
     @GuardedBy("this")
-    private void synchronize(boolean isAsked) {
+    private void synchronize(boolean isReloadRequested) {
         List<String> found = new ArrayList<>();
         try {
             ServiceFiles seen = ServiceFiles.read(directory);
-            if ((isAsked || seen.equals(lastSeen)) && !seen.equals(wanted)) {
+            if ((isReloadRequested || seen.equals(lastSeen)) && !seen.equals(wanted)) {
                 wanted = seen;
                 logIgnored();
             }
@@ -116,7 +116,7 @@ final class ConfiguredServices {
             found.add(e.getMessage() + "; the earlier definitions stay");
         }
         try {
-            if (isAsked || ++polls % POLLS_PER_COMPARISON == 0) {
+            if (isReloadRequested || ++polls % POLLS_PER_COMPARISON == 0) {
                 forgetRemoved("service");
                 forgetRemoved("check");
             }

@@ -243,7 +243,8 @@ final class GossipSockets implements GossipLoop.Network, AutoCloseable {
     private List<Agent> readPacket(DataInputStream in) throws IOException {
         byte[] agents = open(in.readNBytes(in.readUnsignedShort()));
         if (agents == null) {
-            throw new IOException("the other agent has another key, or a clock that differs by minutes");
+            throw new IOException("the other agent has another key, or a clock that differs by minutes:"
+                    + " compare --key-file and the clocks of both machines");
         }
         try {
             return GossipCodec.decodeTable(agents);

@@ -6,7 +6,7 @@ import java.util.List;
 
 /// The threads that listen on the UDP and TCP ports of one protocol.
 final class ListenerThreads {
-    private static final Duration END = Duration.ofSeconds(5);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
 
     private final List<Thread> threads = new ArrayList<>();
 
@@ -19,7 +19,7 @@ final class ListenerThreads {
     void awaitEnd() {
         try {
             for (Thread thread : threads) {
-                thread.join(END);
+                thread.join(JOIN_TIMEOUT);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LocalChecks.class.getName());
     private static final int RUNS_MAX = 32;
-    private static final Duration REPEAT = Duration.ofMinutes(5);
+    private static final Duration WATCH_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
     private static final long PAUSE_MILLIS = 1_000;
 
@@ -50,7 +50,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
     private final OutboundThreads threads = new OutboundThreads();
     private final CheckSchedule schedule;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final Thread reader = Thread.ofVirtual().name("local-checks").unstarted(this::follow);
+    private final Thread reader = Thread.ofVirtual().name("local-checks").unstarted(this::watchChecks);
     private volatile Map<String, Check> checks = Map.of();
 
     @GuardedBy("this")
@@ -78,15 +78,15 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
 
     /// Watches the checks of this node in the registry, and updates the schedule when they change.
     /// Returns when the agent stops.
-    private void follow() {
+    private void watchChecks() {
         String uri = "/v1/health/node/" + ApiQuery.encoded(options.node()) + "?" + HealthRoutes.RUN_BY_AGENT;
         long index = 0;
         try {
             do {
-                CachedResponse cached = cache.get(uri, options.token(), index, REPEAT);
+                CachedResponse cached = cache.get(uri, options.token(), index, WATCH_TIMEOUT);
                 if (cached != null && cached.response().status() == 200) {
                     index = cached.response().index();
-                    take(cached.response().text());
+                    updateChecks(cached.response().text());
                 }
             } while (!stopped.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException _) {
@@ -94,7 +94,7 @@ final class LocalChecks implements CheckRegistry, CheckSchedule.Timers, AutoClos
         }
     }
 
-    private void take(String json) {
+    private void updateChecks(String json) {
         try {
             Map<String, Check> read = new TreeMap<>();
             JsonArray listed = JsonParser.parseString(json).getAsJsonArray();

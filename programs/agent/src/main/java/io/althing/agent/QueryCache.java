@@ -55,7 +55,7 @@ final class QueryCache {
     }
 
     /// Sends a GET request straight to a member, bypassing the cache.
-    ServerResponse ask(String uri, String token, Duration timeout) throws IOException {
+    ServerResponse getUncached(String uri, String token, Duration timeout) throws IOException {
         return servers.get(uri, token, timeout);
     }
 

@@ -184,7 +184,7 @@ final class Servers {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
         } catch (CancellationException e) {
-            throw new IOException("the member does not serve", e);
+            throw new IOException("the member does not respond, or has no leader", e);
         } catch (InterruptedException e) {
             pending.cancel(true);
             Thread.currentThread().interrupt();

@@ -90,7 +90,8 @@ public final class DriftAgent implements AutoCloseable {
             return new DriftCheck.Outcome(0, isPlanning && e instanceof StackException);
         } catch (RuntimeException e) {
             // Leave out the message of an unexpected exception, because it may contain a value from the state.
-            report("the agent has a defect: " + e.getClass().getName() + " at " + e.getStackTrace()[0]);
+            report("internal error in the agent, please report it: "
+                    + e.getClass().getName() + " at " + e.getStackTrace()[0]);
             return new DriftCheck.Outcome(0, true);
         } finally {
             open = null;

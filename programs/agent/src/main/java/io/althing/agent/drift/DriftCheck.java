@@ -32,7 +32,7 @@ record DriftCheck(Stack stack, RemoteStack remote, DriftOptions.Policy policy, S
     /// @throws StackException if the plan or the apply fails
     Outcome run() {
         Plan plan = stack.plan(PlanOptions.normal());
-        if (isOvertaken(plan)) {
+        if (isOutdated(plan)) {
             return Outcome.QUIET;
         }
         if (!plan.hasChanges() || policy == DriftOptions.Policy.REPORT) {
@@ -52,7 +52,7 @@ record DriftCheck(Stack stack, RemoteStack remote, DriftOptions.Policy policy, S
 
     /// Returns whether another client has locked the stack or changed its state since the plan was
     /// made. Such a plan is discarded, because the other client's changes would look like drift.
-    private boolean isOvertaken(Plan plan) {
+    private boolean isOutdated(Plan plan) {
         StackSummary now = remote.describe().summary();
         return now.lock().isPresent()
                 || now.state().filter(state -> state.serial() == plan.serial()).isEmpty();
@@ -80,7 +80,7 @@ record DriftCheck(Stack stack, RemoteStack remote, DriftOptions.Policy policy, S
             throw new StackException("the apply has failed: " + String.join("; ", result.problems()));
         }
         Plan next = stack.plan(PlanOptions.normal());
-        if (isOvertaken(next)) {
+        if (isOutdated(next)) {
             return Outcome.QUIET;
         }
         report(next, 0);

@@ -55,7 +55,7 @@ public record ServiceFiles(Map<String, Definition> definitions, List<String> ign
     /// @throws IOException if a file cannot be read or is invalid; the message names the file
     public static ServiceFiles read(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            throw new IOException("--config-dir " + directory + " is no directory");
+            throw new IOException("--config-dir " + directory + " is not a directory");
         }
         List<Definition> all = new ArrayList<>();
         List<String> ignored = new ArrayList<>();
@@ -71,7 +71,7 @@ public record ServiceFiles(Map<String, Definition> definitions, List<String> ign
         for (Definition each : all) {
             Definition other = definitions.put(each.key(), each);
             if (other != null) {
-                throw new IOException(each + " has the same ID as in " + other.file() + ": give one another id");
+                throw new IOException(each + " has the same ID as in " + other.file() + ": change one of the two IDs");
             }
         }
         return new ServiceFiles(definitions, ignored);

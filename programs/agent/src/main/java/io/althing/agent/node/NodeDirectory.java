@@ -17,7 +17,8 @@ record NodeDirectory(Path path, String id, FileChannel lock) implements AutoClos
         Path path = Files.createDirectories(given).toRealPath();
         Path idFile = path.resolve("node-id");
         if (!Files.exists(idFile) && Files.exists(path.resolve("pods"))) {
-            throw new IOException(path + " has a folder pods that no agent has made: choose another --data-dir");
+            throw new IOException(
+                    path + " contains a folder named pods that no agent has created: choose another --data-dir");
         }
         FileChannel lock = FileChannel.open(path.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {

@@ -61,8 +61,8 @@ public record NodeOptions(
                                      what pods may request; default: cpu and memory of the machine, pods=110
               --pod-ports FIRST-LAST the ports that are assigned to pods; default: 23000-25999
               --log-port PORT        where members fetch logs; default: any free port
-              --lease-seconds N      after so long without a sign of life the node is not ready; default: 40
-              --token-file FILE      has the bearer token, or USER:PASSWORD; or set $ALTHING_AGENT_TOKEN
+              --lease-seconds N      seconds without a heartbeat after which the node is not ready; default: 40
+              --token-file FILE      a file with the bearer token or USER:PASSWORD; or set $ALTHING_AGENT_TOKEN
               --cacert FILE          the certificate authority of the members
               --data-dir DIR         for the volumes and logs of pods; default: althing-node
             """;

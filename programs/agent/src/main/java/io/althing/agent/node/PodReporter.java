@@ -21,7 +21,7 @@ final class PodReporter {
 
     /// How long the reporter waits for further changes before it writes. So a start and the
     /// readiness that follows it cause only one write.
-    private static final Duration GATHERING = Duration.ofMillis(20);
+    private static final Duration DEBOUNCE_TIME = Duration.ofMillis(20);
 
     private final NodeApi api;
     private final PodWorker worker;
@@ -61,7 +61,7 @@ final class PodReporter {
         var failure =
                 new RepeatedFailure("report the pod " + Metadata.namespace(written) + "/" + Metadata.name(written));
         while (worker.await(() -> isGone || (!isClosed && worker.changeCount() != reportedCount), Wakeups.FOREVER)
-                && !worker.await(() -> isGone, GATHERING)) {
+                && !worker.await(() -> isGone, DEBOUNCE_TIME)) {
             long count = worker.changeCount();
             try {
                 report();

@@ -42,7 +42,7 @@ public record PodSecurity(LocalObjects objects, ViolationLog log) implements Adm
             List<String> path = TEMPLATES.get(write.type().qualifiedPlural());
             if (write.type().equals(ApiResource.NAMESPACES)) {
                 checkNamespace(write, Metadata.labels(object));
-            } else if (path != null && write.subresource().isEmpty() && !keepsRunningAsBefore(write, object)) {
+            } else if (path != null && write.subresource().isEmpty() && !isUpdateWithSameImages(write, object)) {
                 ObjectField template = ObjectField.root(object, null);
                 for (String step : path) {
                     template = template.get(step);
@@ -56,7 +56,7 @@ public record PodSecurity(LocalObjects objects, ViolationLog log) implements Adm
     /// Returns whether the write updates a pod without changing its images. Such updates are not
     /// checked, because controllers must be able to change the labels and finalizers of a pod that
     /// was created before the level was set.
-    private static boolean keepsRunningAsBefore(ObjectWrite write, ObjectNode object) {
+    private static boolean isUpdateWithSameImages(ObjectWrite write, ObjectNode object) {
         return write.type().equals(ApiResource.PODS)
                 && write.old() instanceof ObjectNode old
                 && old.path("spec")

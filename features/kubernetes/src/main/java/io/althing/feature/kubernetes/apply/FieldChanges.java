@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 record FieldChanges(FieldSet written, FieldSet removed) {
     static FieldChanges between(JsonNode before, JsonNode after, TypeSchema schema, List<List<String>> ignoredFields) {
         return new FieldChanges(
-                news(before, after, schema, true).withoutFields(ignoredFields),
-                news(after, before, schema, false).withoutFields(ignoredFields));
+                changedPaths(before, after, schema, true).withoutFields(ignoredFields),
+                changedPaths(after, before, schema, false).withoutFields(ignoredFields));
     }
 
     /// Returns the paths that `to` has and `from` lacks. With `withChanged`, it also returns the
     /// paths whose values differ.
-    private static FieldSet news(@Nullable JsonNode from, JsonNode to, TypeSchema schema, boolean withChanged) {
+    private static FieldSet changedPaths(@Nullable JsonNode from, JsonNode to, TypeSchema schema, boolean withChanged) {
         if (to.equals(from)) {
             return FieldSet.EMPTY;
         }
@@ -30,9 +30,9 @@ record FieldChanges(FieldSet written, FieldSet removed) {
             isOfSameShape = from != null && FieldStep.hasFields(from, schema);
             for (var field : to.properties()) {
                 JsonNode old = from == null ? null : from.get(field.getKey());
-                FieldSet news = news(old, field.getValue(), schema.fieldOrAny(field.getKey()), withChanged);
-                if (!news.isEmpty()) {
-                    parts.put(FieldStep.field(field.getKey()), news);
+                FieldSet changed = changedPaths(old, field.getValue(), schema.fieldOrAny(field.getKey()), withChanged);
+                if (!changed.isEmpty()) {
+                    parts.put(FieldStep.field(field.getKey()), changed);
                 }
             }
         } else if (FieldStep.hasItems(to, schema)) {
@@ -40,7 +40,8 @@ record FieldChanges(FieldSet written, FieldSet removed) {
             Map<String, List<JsonNode>> old = from != null && isOfSameShape ? byStep(from, schema) : Map.of();
             byStep(to, schema)
                     .forEach((step, items) -> parts.put(
-                            step, newsOfItem(old.getOrDefault(step, List.of()), items, schema.items(), withChanged)));
+                            step,
+                            changedPathsOfItem(old.getOrDefault(step, List.of()), items, schema.items(), withChanged)));
         }
         boolean isReplaced = from != null && (!isOfSameShape || (from.isEmpty() && to.isEmpty()));
         return parts.build(from == null || (withChanged && isReplaced));
@@ -48,9 +49,10 @@ record FieldChanges(FieldSet written, FieldSet removed) {
 
     /// Compares the list items that have one key. An update may write several items with the same
     /// key; these are owned together, as one value.
-    private static FieldSet newsOfItem(List<JsonNode> from, List<JsonNode> to, TypeSchema schema, boolean withChanged) {
+    private static FieldSet changedPathsOfItem(
+            List<JsonNode> from, List<JsonNode> to, TypeSchema schema, boolean withChanged) {
         if (to.size() == 1) {
-            return news(from.size() == 1 ? from.getFirst() : null, to.getFirst(), schema, withChanged);
+            return changedPaths(from.size() == 1 ? from.getFirst() : null, to.getFirst(), schema, withChanged);
         }
         return from.size() < 2 || (withChanged && !from.equals(to)) ? FieldSet.LEAF : FieldSet.EMPTY;
     }

@@ -188,7 +188,7 @@ public final class FieldManager {
         if (resource.isCustom()) {
             owners.all().stream()
                     .filter(entry -> entry.apiVersion().equals(version))
-                    .forEach(entry -> owners.put(entry.with(StructuredMerge.fitted(entry.fields(), schema))));
+                    .forEach(entry -> owners.put(entry.with(StructuredMerge.adaptToSchema(entry.fields(), schema))));
         }
         return owners;
     }

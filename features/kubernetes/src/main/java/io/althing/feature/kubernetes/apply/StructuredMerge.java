@@ -158,7 +158,7 @@ final class StructuredMerge {
 
     /// Adapts a set to a changed schema. Where a value has become atomic, the owner of a part of it
     /// becomes the owner of the whole value.
-    static FieldSet fitted(FieldSet set, TypeSchema schema) {
+    static FieldSet adaptToSchema(FieldSet set, TypeSchema schema) {
         List<String> steps = set.steps();
         if (steps.isEmpty() || FieldStep.isAtomic(schema)) {
             return steps.isEmpty() ? set : FieldSet.LEAF;
@@ -166,7 +166,7 @@ final class StructuredMerge {
         var parts = new FieldSet.Builder();
         for (String step : steps) {
             String name = FieldStep.nameOf(step);
-            parts.put(step, fitted(set.child(step), name == null ? schema.items() : schema.fieldOrAny(name)));
+            parts.put(step, adaptToSchema(set.child(step), name == null ? schema.items() : schema.fieldOrAny(name)));
         }
         return parts.build(set.hasSelf());
     }

@@ -110,7 +110,7 @@ final class YamlBody {
                     && key.isPlain()
                     && key.getValue().equals("<<");
             if (!parser.checkEvent(Event.ID.Scalar) && !parser.checkEvent(Event.ID.Alias)) {
-                throw invalid("a key in \"" + tree.path + "\" is no scalar");
+                throw invalid("a key in \"" + tree.path + "\" is not a scalar");
             }
             String name = value().asText();
             tree.path.enter(name);

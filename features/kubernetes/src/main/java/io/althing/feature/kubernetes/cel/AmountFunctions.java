@@ -15,7 +15,8 @@ final class AmountFunctions {
                 "isQuantity",
                 Quantity.class,
                 text -> Quantity.parse(text)
-                        .orElseThrow(() -> new IllegalArgumentException("the text is no quantity")));
+                        .orElseThrow(
+                                () -> new IllegalArgumentException("the text is not a quantity such as 250m or 1Gi")));
         all.unary("sign .sign", Quantity.class, Long.class, amount ->
                 (long) amount.value().signum());
         all.unary(

@@ -32,14 +32,14 @@ final class CelParser {
 
     static CelExpression parse(String text) {
         var parser = new CelParser(text);
-        CelExpression all = parser.expression();
+        CelExpression all = parser.parseExpression();
         if (!parser.tokens.isAtEnd()) {
             throw parser.tokens.error("expected an operator or the end");
         }
         return all;
     }
 
-    private CelExpression nested(Supplier<CelExpression> part) {
+    private CelExpression parseNested(Supplier<CelExpression> part) {
         if (++depth > DEPTH_MAX) {
             throw tokens.error("the expression is nested more than " + DEPTH_MAX + " times");
         }
@@ -48,28 +48,28 @@ final class CelParser {
         return result;
     }
 
-    private CelExpression expression() {
-        CelExpression condition = nested(() -> binary(0));
+    private CelExpression parseExpression() {
+        CelExpression condition = parseNested(() -> parseBinary(0));
         if (!tokens.accept("?")) {
             return condition;
         }
-        CelExpression then = nested(() -> binary(0));
+        CelExpression then = parseNested(() -> parseBinary(0));
         tokens.expect(":");
-        return new Call("_?_:_", List.of(condition, then, nested(this::expression)));
+        return new Call("_?_:_", List.of(condition, then, parseNested(this::parseExpression)));
     }
 
-    private CelExpression binary(int level) {
+    private CelExpression parseBinary(int level) {
         if (level == LEVELS.size()) {
-            return unary();
+            return parseUnary();
         }
-        CelExpression left = binary(level + 1);
-        for (String operator = operator(level); !operator.isEmpty(); operator = operator(level)) {
-            left = new Call("_" + operator + "_", List.of(left, binary(level + 1)));
+        CelExpression left = parseBinary(level + 1);
+        for (String operator = acceptOperator(level); !operator.isEmpty(); operator = acceptOperator(level)) {
+            left = new Call("_" + operator + "_", List.of(left, parseBinary(level + 1)));
         }
         return left;
     }
 
-    private String operator(int level) {
+    private String acceptOperator(int level) {
         for (String each : LEVELS.get(level)) {
             if (tokens.accept(each)) {
                 return each;
@@ -78,30 +78,30 @@ final class CelParser {
         return "";
     }
 
-    private CelExpression unary() {
+    private CelExpression parseUnary() {
         Object literal = tokens.literal();
         if (literal != null) {
-            return members(new Literal(literal));
+            return parseMembers(new Literal(literal));
         } else if (tokens.accept("!")) {
-            return new Call("!_", List.of(nested(this::unary)));
+            return new Call("!_", List.of(parseNested(this::parseUnary)));
         } else if (tokens.accept("-")) {
-            return new Call("-_", List.of(nested(this::unary)));
+            return new Call("-_", List.of(parseNested(this::parseUnary)));
         }
-        return members(primary());
+        return parseMembers(parsePrimary());
     }
 
-    private CelExpression members(CelExpression first) {
+    private CelExpression parseMembers(CelExpression first) {
         CelExpression operand = first;
         while (true) {
             if (tokens.accept(".")) {
                 boolean isOptional = tokens.accept("?");
                 String name = tokens.name();
                 operand = !isOptional && tokens.accept("(")
-                        ? call("." + name, List.of(operand))
+                        ? parseCall("." + name, List.of(operand))
                         : new CelExpression.Select(operand, name, isOptional);
             } else if (tokens.accept("[")) {
                 boolean isOptional = tokens.accept("?");
-                operand = new CelExpression.Index(operand, expression(), isOptional);
+                operand = new CelExpression.Index(operand, parseExpression(), isOptional);
                 tokens.expect("]");
             } else {
                 return operand;
@@ -109,45 +109,45 @@ final class CelParser {
         }
     }
 
-    private CelExpression primary() {
+    private CelExpression parsePrimary() {
         if (tokens.accept("(")) {
-            CelExpression inner = expression();
+            CelExpression inner = parseExpression();
             tokens.expect(")");
             return inner;
         } else if (tokens.accept("[")) {
-            return aggregate("]");
+            return parseAggregate("]");
         } else if (tokens.accept("{")) {
-            return aggregate("}");
+            return parseAggregate("}");
         }
         String name = tokens.name();
         return switch (name) {
             case "true", "false" -> new Literal(name.equals("true"));
             case "null" -> new Literal(CelValues.Null.NULL);
-            default -> tokens.accept("(") ? call(name, List.of()) : new CelExpression.Name(name);
+            default -> tokens.accept("(") ? parseCall(name, List.of()) : new CelExpression.Name(name);
         };
     }
 
-    private Call call(String function, List<CelExpression> receiver) {
+    private Call parseCall(String function, List<CelExpression> receiver) {
         List<CelExpression> arguments = new ArrayList<>(receiver);
         if (!tokens.accept(")")) {
             do {
-                arguments.add(expression());
+                arguments.add(parseExpression());
             } while (tokens.accept(","));
             tokens.expect(")");
         }
         return new Call(function, arguments);
     }
 
-    private CelExpression aggregate(String end) {
+    private CelExpression parseAggregate(String end) {
         boolean isMap = end.equals("}");
         List<Element> elements = new ArrayList<>();
         while (!tokens.accept(end)) {
             boolean isOptional = tokens.accept("?");
-            CelExpression first = expression();
+            CelExpression first = parseExpression();
             if (isMap) {
                 tokens.expect(":");
             }
-            elements.add(new Element(first, isMap ? expression() : first, isOptional));
+            elements.add(new Element(first, isMap ? parseExpression() : first, isOptional));
             if (!tokens.accept(",")) {
                 tokens.expect(end);
                 break;

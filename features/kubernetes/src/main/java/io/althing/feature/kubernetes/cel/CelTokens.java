@@ -83,7 +83,7 @@ final class CelTokens {
         var out = new ByteArrayOutputStream();
         while (!text.startsWith(quote, at)) {
             if (at >= text.length() || (quote.length() == 1 && text.charAt(at) == '\n')) {
-                throw error("the text has no end");
+                throw error("the string has no closing quote");
             }
             int next = text.codePointAt(at);
             at += Character.charCount(next);

@@ -63,7 +63,7 @@ final class NetworkFunctions {
             if (bytes == null
                     || (bytes.length == 16
                             && new BigInteger(1, bytes).shiftRight(32).equals(BigInteger.valueOf(0xffff)))) {
-                throw new IllegalArgumentException("the text is no IP address");
+                throw new IllegalArgumentException("the text is not an IP address");
             }
             return new Ip(new BigInteger(1, bytes), bytes.length * Byte.SIZE);
         }

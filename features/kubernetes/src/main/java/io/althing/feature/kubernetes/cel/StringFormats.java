@@ -168,7 +168,7 @@ public final class StringFormats {
         long nanos = 0;
         for (int at = text.startsWith("-") || text.startsWith("+") ? 1 : 0; !text.equals("0"); at = part.end()) {
             if (text.length() > 100 || !part.region(at, text.length()).lookingAt()) {
-                throw new IllegalArgumentException("the text is no duration such as 1h30m");
+                throw new IllegalArgumentException("the text is not a duration such as 1h30m");
             }
             nanos = Math.addExact(
                     nanos,

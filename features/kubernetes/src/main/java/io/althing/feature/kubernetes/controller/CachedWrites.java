@@ -52,7 +52,7 @@ final class CachedWrites implements ObjectApi {
         }
     }
 
-    private <T> CompletableFuture<T> once(CompletableFuture<T> write, Predicate<T> isCached) {
+    private <T> CompletableFuture<T> whenCached(CompletableFuture<T> write, Predicate<T> isCached) {
         return platform.await(write).thenCompose(result -> {
             var cached = new CompletableFuture<T>();
             completeOrKeep(new Waiter(() -> isCached.test(result), () -> cached.complete(result)));
@@ -60,8 +60,8 @@ final class CachedWrites implements ObjectApi {
         });
     }
 
-    private CompletableFuture<Written> once(CompletableFuture<Written> write) {
-        return once(write, written -> revision >= Metadata.revision(written.object()));
+    private CompletableFuture<Written> whenCached(CompletableFuture<Written> write) {
+        return whenCached(write, written -> revision >= Metadata.revision(written.object()));
     }
 
     @Override
@@ -78,9 +78,9 @@ final class CachedWrites implements ObjectApi {
     public CompletableFuture<Written> create(ApiResource type, ObjectNode object, WriteOptions options) {
         // The response to a binding or an eviction may have no revision, so read the pod to get one.
         return options.subresource().isEmpty()
-                ? once(api.create(type, object, options))
+                ? whenCached(api.create(type, object, options))
                 : platform.await(api.create(type, object, options))
-                        .thenCompose(written -> once(
+                        .thenCompose(written -> whenCached(
                                         api.get(type, Metadata.namespace(object), Metadata.name(object), ""),
                                         pod -> revision >= Metadata.revision(pod))
                                 .handle((_, _) -> written));
@@ -88,7 +88,7 @@ final class CachedWrites implements ObjectApi {
 
     @Override
     public CompletableFuture<Written> update(ApiResource type, ObjectNode object, WriteOptions options) {
-        return once(api.update(type, object, options));
+        return whenCached(api.update(type, object, options));
     }
 
     @Override
@@ -99,13 +99,13 @@ final class CachedWrites implements ObjectApi {
             PatchType patchType,
             JsonNode patch,
             WriteOptions options) {
-        return once(api.patch(type, namespace, name, patchType, patch, options));
+        return whenCached(api.patch(type, namespace, name, patchType, patch, options));
     }
 
     @Override
     public CompletableFuture<Deleted> delete(
             ApiResource type, String namespace, String name, JsonNode deleteOptions, WriteOptions options) {
-        return once(
+        return whenCached(
                 api.delete(type, namespace, name, deleteOptions, options),
                 deleted -> revision >= Metadata.revision(deleted.object())
                         && !(deleted.isGone() && cache.keyOf(Metadata.uid(deleted.object())) != null));
@@ -146,6 +146,6 @@ final class CachedWrites implements ObjectApi {
     @Override
     public CompletableFuture<Written> restore(
             ApiResource type, String namespace, String name, long earlier, WriteOptions options) {
-        return once(api.restore(type, namespace, name, earlier, options));
+        return whenCached(api.restore(type, namespace, name, earlier, options));
     }
 }

@@ -37,7 +37,7 @@ public record ControllerSettings(Set<String> enabled, Duration nodeGrace) {
             "kubernetes-node-grace",
             "40s",
             Duration.ofSeconds(1),
-            "how long a Kubernetes node may be silent unless its Lease says so, and the pods of a deleted node stay");
+            "the grace period for a silent Kubernetes node without a Lease, and for the pods of a deleted node");
 
     public static final List<ProtocolSetting<?>> SETTINGS = List.of(ENABLED, NODE_GRACE);
 

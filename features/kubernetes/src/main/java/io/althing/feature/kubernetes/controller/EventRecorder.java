@@ -35,7 +35,7 @@ final class EventRecorder {
     private final LinkedHashMap<String, ObjectNode> known = new LinkedHashMap<>();
 
     /// For each object and reason, the time at which its rate limit allows a full burst again.
-    private final LinkedHashMap<String, Long> restedMillis = new LinkedHashMap<>();
+    private final LinkedHashMap<String, Long> refilledMillis = new LinkedHashMap<>();
 
     private final LinkedHashMap<String, ObjectNode> waiting = new LinkedHashMap<>();
     private long sequence;
@@ -61,12 +61,12 @@ final class EventRecorder {
         }
         event.put("count", event.path("count").asLong() + 1).put("lastTimestamp", Timestamps.seconds(nowMillis));
         remember(known, identity, event);
-        long rested = Math.max(nowMillis, restedMillis.getOrDefault(source, 0L)) + PERIOD_MILLIS;
-        if (rested - nowMillis > BURST * PERIOD_MILLIS || waiting.size() >= WAITING_MAX) {
+        long refilled = Math.max(nowMillis, refilledMillis.getOrDefault(source, 0L)) + PERIOD_MILLIS;
+        if (refilled - nowMillis > BURST * PERIOD_MILLIS || waiting.size() >= WAITING_MAX) {
             metrics.droppedEvents.increment();
             return;
         }
-        remember(restedMillis, source, rested);
+        remember(refilledMillis, source, refilled);
         waiting.put(identity, event);
         writeNext();
     }

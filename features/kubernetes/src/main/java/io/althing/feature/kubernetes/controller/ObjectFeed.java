@@ -55,7 +55,7 @@ final class ObjectFeed implements ChangeFeed.Listener {
     @Override
     public void changed(List<KeyEvent> events) {
         for (KeyEvent event : events) {
-            take(
+            updateCache(
                     keyOf(ObjectTables.OBJECTS.keyOf(event.pair().key())),
                     event.isDelete() ? null : ObjectTables.OBJECTS.rowOf(event.pair()));
         }
@@ -72,9 +72,9 @@ final class ObjectFeed implements ChangeFeed.Listener {
             Set<ObjectKey> gone = new TreeSet<>(cache.allKeys());
             ObjectTables.OBJECTS.all().scan(keys).forEach(row -> {
                 gone.remove(keyOf(row.key()));
-                take(keyOf(row.key()), row);
+                updateCache(keyOf(row.key()), row);
             });
-            gone.forEach(key -> take(key, null));
+            gone.forEach(key -> updateCache(key, null));
             return keys.revision();
         });
         writes.reached(revision);
@@ -86,7 +86,7 @@ final class ObjectFeed implements ChangeFeed.Listener {
                 key.group().intern(), key.plural().intern(), key.namespace().intern(), key.name());
     }
 
-    private void take(ObjectKey key, @Nullable Row<StoredKey, StoredObject> row) {
+    private void updateCache(ObjectKey key, @Nullable Row<StoredKey, StoredObject> row) {
         ObjectNode current = row == null ? null : parse(row, cache.keepsWhole(key));
         ObjectNode old = cache.put(key, current);
         if (old == null && current == null

@@ -77,7 +77,7 @@ public final class ServiceRegistrar implements ObjectReconciler {
                 context.warning(
                         service,
                         "RegistryNameTaken",
-                        "the Service is not in the registry or in DNS, as a client of the registry has the name "
+                        "the Service is not in the registry or in DNS, because a client of the registry uses the name "
                                 + name);
             }
         }

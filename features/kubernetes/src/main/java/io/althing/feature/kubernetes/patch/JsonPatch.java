@@ -50,7 +50,7 @@ final class JsonPatch {
         if (holder.get("") instanceof ObjectNode result) {
             return result;
         }
-        throw rejected("the result is no object");
+        throw rejected("the result is not an object");
     }
 
     private void run(JsonNode operation) {

@@ -45,7 +45,7 @@ final class ObjectSession implements ObjectApi {
     }
 
     private <T> CompletableFuture<T> request(Supplier<CompletableFuture<T>> work) {
-        return ClusterFailures.spelled(
+        return ClusterFailures.translated(
                 link,
                 link.begin(() -> FirstObjects.exist(service.objects)
                         ? work.get()
@@ -59,12 +59,12 @@ final class ObjectSession implements ObjectApi {
 
     @Override
     public CompletableFuture<List<Resource>> latestResources() {
-        return ClusterFailures.spelled(link, link.catchUp().thenApplyAsync(_ -> resources(), link));
+        return ClusterFailures.translated(link, link.catchUp().thenApplyAsync(_ -> resources(), link));
     }
 
     @Override
     public CompletableFuture<Resource> resolve(String group, String version, String plural) {
-        return ClusterFailures.spelled(
+        return ClusterFailures.translated(
                 link,
                 link.begin(() -> service.objects.resource(group, version, plural) instanceof Resource known
                         ? CompletableFuture.completedFuture(known)

@@ -48,7 +48,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
             case Put put -> put(put, keys);
             case Remove(var key, var condition, var user) -> {
                 var old = OBJECTS.row(keys, key);
-                Refused refused = judge(condition, old, keys);
+                Refused refused = checkCondition(condition, old, keys);
                 if (refused != null || old == null) {
                     yield Objects.requireNonNullElse(refused, Refused.OUTDATED);
                 }
@@ -66,7 +66,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
         };
     }
 
-    private static @Nullable Refused judge(
+    private static @Nullable Refused checkCondition(
             Condition condition, @Nullable Row<StoredKey, StoredObject> old, Workspace keys) {
         if (condition.term() != 0 && condition.term() != keys.term()) {
             return Refused.FENCED;
@@ -78,7 +78,7 @@ public final class ObjectState extends TypedStateMachine<ObjectOperation> {
     private static ObjectOutcome put(Put put, Workspace keys) {
         StoredKey key = put.key();
         var old = OBJECTS.row(keys, key);
-        if (judge(put.condition(), old, keys) instanceof Refused refused) {
+        if (checkCondition(put.condition(), old, keys) instanceof Refused refused) {
             return refused;
         }
         List<String> held = old == null ? List.of() : old.value().content().claims();

@@ -73,7 +73,7 @@ public final class WebhookClient {
         try {
             review = ObjectJson.parseObject(body);
         } catch (ApiStatusException e) {
-            throw failed("received invalid webhook response: it is no JSON object");
+            throw failed("received invalid webhook response: it is not a JSON object");
         }
         JsonNode response = review.path("response");
         boolean isStrict = apiVersion.endsWith("/v1");

@@ -167,20 +167,20 @@ public final class NodeApi implements AutoCloseable {
             if (response.body() instanceof InputStream stream) {
                 stream.close();
             }
-            throw leave(member, "HTTP status " + response.statusCode());
+            throw failOver(member, "HTTP status " + response.statusCode());
         } catch (ExecutionException e) {
-            throw leave(member, String.valueOf(e.getCause()));
+            throw failOver(member, String.valueOf(e.getCause()));
         } catch (TimeoutException _) {
             future.cancel(true);
-            throw leave(member, "no response within " + timeout.toMillis() + " ms");
+            throw failOver(member, "no response within " + timeout.toMillis() + " ms");
         } catch (InterruptedException e) {
             future.cancel(true);
             Thread.currentThread().interrupt();
-            throw new IOException("the agent stops", e);
+            throw new IOException("the agent is stopping", e);
         }
     }
 
-    private IOException leave(int member, String why) throws IOException {
+    private IOException failOver(int member, String why) throws IOException {
         if (current.compareAndSet(member, (member + 1) % members.size())) {
             for (Map.Entry<InputStream, Integer> watch : watches.entrySet()) {
                 if (watch.getValue() == member) {
@@ -188,7 +188,7 @@ public final class NodeApi implements AutoCloseable {
                 }
             }
         }
-        return new IOException(members.get(member) + " does not serve: " + why);
+        return new IOException(members.get(member) + " is not available: " + why);
     }
 
     private static ApiStatusException refusal(int code, byte[] body) {

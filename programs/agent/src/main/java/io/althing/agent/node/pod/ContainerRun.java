@@ -41,7 +41,7 @@ final class ContainerRun {
     }
 
     /// Blocks until the container has ended, and returns its exit code.
-    int attend() {
+    int supervise() {
         var _ = running.exit().thenRun(setup::changed);
         Thread.startVirtualThread(this::start);
         setup.wakeups().await(() -> isOver() || setup.refusal().isPresent(), Wakeups.FOREVER);
@@ -115,7 +115,7 @@ final class ContainerRun {
             if (container.has("readinessProbe")) {
                 probe("Readiness", false, isReady -> worker.state().set("ready", isReady));
             } else {
-                worker.state().set("ready", worker.isLasting());
+                worker.state().set("ready", worker.isLongRunning());
             }
         }
     }

@@ -127,7 +127,7 @@ final class ContainerState {
 
     /// Cancels a pending restart: the status changes from `waiting` back to the result of the last
     /// run.
-    void giveUp() {
+    void cancelRestart() {
         change(next -> {
             if (next.at("/state/waiting").isObject() && hasEarlierRun()) {
                 next.set("state", next.replace("lastState", ObjectJson.object()));

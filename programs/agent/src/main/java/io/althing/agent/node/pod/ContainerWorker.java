@@ -77,7 +77,7 @@ final class ContainerWorker {
 
     /// Returns whether this is a main container or a sidecar, and not an init container that runs
     /// to completion.
-    boolean isLasting() {
+    boolean isLongRunning() {
         return !isInit || isSidecar();
     }
 
@@ -139,14 +139,14 @@ final class ContainerWorker {
                 hasRun = runOnce();
             }
         }
-        state.giveUp();
+        state.cancelRestart();
     }
 
     private boolean isRestarted() {
         String policy =
                 isSidecar() ? "Always" : setup.pod().at("/spec/restartPolicy").asText("Always");
         return !policy.equals("Never")
-                && (!state.hasSucceeded() || wasUnhealthy || (policy.equals("Always") && isLasting()));
+                && (!state.hasSucceeded() || wasUnhealthy || (policy.equals("Always") && isLongRunning()));
     }
 
     /// Runs the container once, and blocks until it ends. Returns false, after a pause, if the
@@ -161,14 +161,14 @@ final class ContainerWorker {
             state.running(number, running.id());
             normal("Started", "Started container " + name());
             var run = new ContainerRun(setup, this, container, running);
-            int code = run.attend();
+            int code = run.supervise();
             wasUnhealthy = run.hasFailed();
             state.terminated(
                     number,
                     code,
                     code == 0 ? "Completed" : "Error",
                     code == 0 ? "" : lastLines(number),
-                    code == 0 && !isLasting());
+                    code == 0 && !isLongRunning());
             backOff = System.nanoTime() - startNanos > STABLE_RUN.toNanos() ? Duration.ZERO : backOff;
             return true;
         } catch (ContainerException e) {

@@ -20,14 +20,14 @@ final class PodStatuses {
     /// How far a pod has come in its life cycle.
     ///
     /// @param isFinished whether no container of the pod will run again
-    /// @param isLate whether the pod was stopped because it exceeded `activeDeadlineSeconds`
+    /// @param isDeadlineExceeded whether the pod was stopped because it exceeded `activeDeadlineSeconds`
     record Progress(
             long startMillis,
             boolean isPrepared,
             boolean isInitialized,
             boolean isStopping,
             boolean isFinished,
-            boolean isLate) {}
+            boolean isDeadlineExceeded) {}
 
     private final ObjectNode pod;
     private final List<ContainerWorker> inits;
@@ -51,7 +51,7 @@ final class PodStatuses {
                 .put("podIP", address);
         status.putArray("hostIPs").addObject().put("ip", address);
         status.putArray("podIPs").addObject().put("ip", address);
-        if (progress.isLate) {
+        if (progress.isDeadlineExceeded) {
             status.put("reason", "DeadlineExceeded").put("message", DEADLINE_MESSAGE);
         }
         condition("PodReadyToStartContainers", progress.isPrepared && !progress.isFinished, "", "");
@@ -73,7 +73,7 @@ final class PodStatuses {
 
     private String phase() {
         if (progress.isFinished) {
-            return !progress.isLate
+            return !progress.isDeadlineExceeded
                             && containers.stream().allMatch(each -> each.state().hasSucceeded())
                     ? "Succeeded"
                     : "Failed";
@@ -83,7 +83,7 @@ final class PodStatuses {
 
     private void addReadiness(String phase) {
         List<String> unready = names(each ->
-                each.isLasting() && (progress.isStopping || !each.state().is("ready")));
+                each.isLongRunning() && (progress.isStopping || !each.state().is("ready")));
         String reason =
                 !progress.isFinished ? "ContainersNotReady" : phase.equals("Failed") ? "PodFailed" : "PodCompleted";
         String message = progress.isFinished ? "" : "containers with unready status: " + text(unready);

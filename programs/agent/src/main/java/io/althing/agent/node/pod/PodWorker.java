@@ -34,7 +34,7 @@ public final class PodWorker {
     private volatile boolean isSuspended;
     private volatile boolean isPrepared;
     private volatile boolean isInitialized;
-    private volatile boolean isLate;
+    private volatile boolean isDeadlineExceeded;
     private volatile boolean hasEnded;
 
     /// @param directory the pod's own directory; it may contain files from an earlier run of the
@@ -134,7 +134,7 @@ public final class PodWorker {
         for (ContainerWorker init : inits) {
             if (!isStopping) {
                 init.start();
-                attend(() -> !init.isActive() || (init.isSidecar() && init.isInitialized()));
+                supervise(() -> !init.isActive() || (init.isSidecar() && init.isInitialized()));
             }
             if (isStopping || (!init.isActive() && !init.isInitialized())) {
                 return;
@@ -143,13 +143,13 @@ public final class PodWorker {
         if (!isStopping) {
             isInitialized = true;
             containers.forEach(ContainerWorker::start);
-            attend(() -> containers.stream().noneMatch(ContainerWorker::isActive));
+            supervise(() -> containers.stream().noneMatch(ContainerWorker::isActive));
         }
     }
 
     /// Waits until the condition is true or the pod must stop. In the meantime, periodically
     /// refreshes the volumes and checks the protections.
-    private void attend(BooleanSupplier condition) {
+    private void supervise(BooleanSupplier condition) {
         // Refresh on another thread, so that an unresponsive member cannot delay a stop.
         Thread refresh = Thread.ofVirtual().unstarted(() -> {});
         while (!pause(condition)) {
@@ -163,7 +163,7 @@ public final class PodWorker {
         long deadlineSeconds = setup.pod().at("/spec/activeDeadlineSeconds").asLong(Integer.MAX_VALUE);
         Duration left = Duration.ofSeconds(deadlineSeconds).minusMillis(System.currentTimeMillis() - startMillis);
         if (!left.isPositive() && !isStopping) {
-            isLate = true;
+            isDeadlineExceeded = true;
             setup.host().events().accept(NodeEvent.normal(pod(), "", "DeadlineExceeded", PodStatuses.DEADLINE_MESSAGE));
             stop(graceSeconds());
         }
@@ -253,7 +253,7 @@ public final class PodWorker {
             return pod.path("status");
         }
         var progress = new PodStatuses.Progress(
-                startMillis, isPrepared, isInitialized, isStopping, hasEnded && !isSuspended, isLate);
+                startMillis, isPrepared, isInitialized, isStopping, hasEnded && !isSuspended, isDeadlineExceeded);
         return new PodStatuses(pod, inits, containers, progress)
                 .status(setup.host().address().getHostAddress(), setup.ports());
     }

@@ -27,7 +27,7 @@ final class ProxiedConnections {
 
     /// For this long after a failed connection attempt, a backend is tried only after all other
     /// backends.
-    private static final Duration SUSPICION = Duration.ofSeconds(5);
+    private static final Duration FAILURE_PENALTY = Duration.ofSeconds(5);
 
     private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
     private final Map<Socket, InetSocketAddress> open = new ConcurrentHashMap<>();
@@ -60,7 +60,7 @@ final class ProxiedConnections {
     }
 
     private void connect(Socket client, List<InetSocketAddress> backends) {
-        failedNanos.values().removeIf(nanos -> System.nanoTime() - nanos > SUSPICION.toNanos());
+        failedNanos.values().removeIf(nanos -> System.nanoTime() - nanos > FAILURE_PENALTY.toNanos());
         var bySuspicion = backends.stream().collect(Collectors.partitioningBy(failedNanos::containsKey));
         for (InetSocketAddress address : Stream.of(false, true)
                 .map(bySuspicion::get)
@@ -125,7 +125,7 @@ final class ProxiedConnections {
         }
     }
 
-    /// Tries a backend only after all other backends, for the given time plus [#SUSPICION].
+    /// Tries a backend only after all other backends, for the given time plus [#FAILURE_PENALTY].
     void avoid(InetSocketAddress backend, Duration time) {
         failedNanos.put(backend, System.nanoTime() + time.toNanos());
     }

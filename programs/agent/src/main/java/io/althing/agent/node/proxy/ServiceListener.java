@@ -67,7 +67,7 @@ final class ServiceListener implements AutoCloseable {
     private List<InetSocketAddress> backendsFor(InetAddress client) {
         ServiceRoute current = route;
         List<InetSocketAddress> backends = new ArrayList<>(current.backends());
-        if (current.keepsClients()) {
+        if (current.hasSessionAffinity()) {
             backends.sort(Comparator.comparingLong(
                     each -> new SplittableRandom((long) client.hashCode() << 32 ^ each.hashCode()).nextLong()));
         } else {

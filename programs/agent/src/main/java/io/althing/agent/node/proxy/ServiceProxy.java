@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 public final class ServiceProxy implements AutoCloseable {
     /// The extra wait during a drain, so that the proxies of the other nodes can also learn that an
     /// endpoint was removed.
-    private static final Duration OTHER_NODES = Duration.ofMillis(500);
+    private static final Duration PROPAGATION_DELAY = Duration.ofMillis(500);
 
     private static final int PRIVILEGED_PORTS = 1024;
 
@@ -90,7 +90,7 @@ public final class ServiceProxy implements AutoCloseable {
                             .noneMatch(isDrained),
                     timeout);
             Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
-            wakeups.await(() -> false, left.compareTo(OTHER_NODES) < 0 ? left : OTHER_NODES);
+            wakeups.await(() -> false, left.compareTo(PROPAGATION_DELAY) < 0 ? left : PROPAGATION_DELAY);
             wakeups.await(
                     () -> connections.backendsInUse().noneMatch(isDrained),
                     timeout.minusNanos(System.nanoTime() - startNanos));

@@ -122,7 +122,7 @@ record ServiceRoute(ObjectNode service, List<InetSocketAddress> backends, Predic
         }
     }
 
-    boolean keepsClients() {
+    boolean hasSessionAffinity() {
         return service.at("/spec/sessionAffinity").asText().equals("ClientIP");
     }
 }

@@ -75,7 +75,7 @@ public final class CallsInProgress {
                 held += more;
                 if (bytesByUser.merge(user, more, Long::sum) > USER_BYTES_MAX && !user.isEmpty()) {
                     throw StatusResponses.tooManyRequests(
-                            "this user's requests in progress use all of its memory: try again later");
+                            "the requests in progress have reached the memory limit for one user: try again later");
                 }
                 memory.reserve(more);
             }

@@ -126,7 +126,7 @@ public final class SignedTokens {
                         signature(token.substring(0, end)).getBytes(UTF_8),
                         token.substring(end + 1).getBytes(UTF_8))) {
             throw StatusResponses.unauthorized(
-                    "the token is of another cluster, or from before authentication was enabled: get a new one");
+                    "the token is from another cluster, or from before authentication was enabled: get a new one");
         }
         JsonNode claims = ObjectJson.parse(Base64.getUrlDecoder().decode(token.substring(HEADER.length(), end)));
         if (clock.instant().getEpochSecond() >= claims.path("exp").asLong()) {

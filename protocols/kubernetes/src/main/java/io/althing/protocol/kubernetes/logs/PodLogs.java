@@ -70,7 +70,7 @@ public final class PodLogs {
         if (key.length == 0) {
             throw unavailable(
                     node,
-                    "its agent has left no key in the Secret " + LogCipher.NAMESPACE + "/" + node
+                    "its agent has not stored its log key in the Secret " + LogCipher.NAMESPACE + "/" + node
                             + "; restart the agent");
         }
         try (WatchCounter counter = context.userMeters().watchCounter();
@@ -126,10 +126,12 @@ public final class PodLogs {
         long sinceMillis = Timestamps.millis(TextNode.valueOf(call.parameter("sinceTime")));
         if (!call.parameter("sinceTime").isEmpty()
                 && (sinceMillis == 0 || !call.parameter("sinceSeconds").isEmpty())) {
-            throw ApiStatusException.badRequest("sinceTime must be a time of RFC 3339, and excludes sinceSeconds");
+            throw ApiStatusException.badRequest(
+                    "sinceTime must be an RFC 3339 time, and cannot be used with sinceSeconds");
         }
         if (!List.of("", "All").contains(call.parameter("stream"))) {
-            throw ApiStatusException.badRequest("nodes keep standard output and standard error as one stream");
+            throw ApiStatusException.badRequest(
+                    "stream must be All: nodes store standard output and standard error together");
         }
         if (!call.parameter("sinceSeconds").isEmpty()) {
             sinceMillis = context.member().majorityClock().millis()

@@ -164,7 +164,7 @@ public final class CollectionReads {
         private void deliver(long endNanos) throws InterruptedException {
             boolean hasBookmarks = call.flag("allowWatchBookmarks");
             long bookmarkNanos = System.nanoTime() + BOOKMARK_NANOS;
-            CompletableFuture<List<ObjectWatch.Event>> next = ask();
+            CompletableFuture<List<ObjectWatch.Event>> next = requestEvents();
             while (!isStopping && !stream.closed().isDone() && System.nanoTime() - endNanos < 0 && hasLeader()) {
                 wakeUps.tryAcquire(Math.min(CHECK_NANOS, endNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
                 next = sendIfDone(next);
@@ -191,7 +191,7 @@ public final class CollectionReads {
             }
         }
 
-        private CompletableFuture<List<ObjectWatch.Event>> ask() {
+        private CompletableFuture<List<ObjectWatch.Event>> requestEvents() {
             CompletableFuture<List<ObjectWatch.Event>> next = watch.next();
             Background.logFailure(next.whenComplete((_, _) -> wakeUps.release()));
             return next;
@@ -212,7 +212,7 @@ public final class CollectionReads {
                             .map(event -> line(event.type().name(), view.ofEvent(event)))
                             .toList())
                     .join();
-            return ask();
+            return requestEvents();
         }
 
         /// Returns false once this member has had no leader for three election timeouts. A member

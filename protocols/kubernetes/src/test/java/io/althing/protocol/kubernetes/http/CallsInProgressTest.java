@@ -18,7 +18,8 @@ class CallsInProgressTest {
         var alone = calls.admit(Caller.of("ann"), 100);
         alone.hold(HEAP);
 
-        assertThatThrownBy(() -> calls.admit(Caller.of("ann"), 1 << 20)).hasMessageContaining("all of its memory");
+        assertThatThrownBy(() -> calls.admit(Caller.of("ann"), 1 << 20))
+                .hasMessageContaining("the memory limit for one user");
         calls.admit(Caller.of("ann"), 100).close();
         calls.admit(Caller.of("bob"), 1 << 20).close();
         alone.close();

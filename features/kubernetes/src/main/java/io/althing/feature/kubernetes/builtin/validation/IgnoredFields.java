@@ -180,7 +180,7 @@ public final class IgnoredFields {
             warnings.add(part.get("image").path() + ": Althing's nodes run commands and no images; set `command`"
                     + (part.get("args").isSet() ? ", which `kubectl run` does with --command" : ""));
         } else if (definition.equals("ServiceSpec") && part.get("type").is("LoadBalancer") && isNew(part.get("type"))) {
-            warnings.add(part.get("type").path() + ": Althing makes no load balancer; use the Service's node ports");
+            warnings.add(part.get("type").path() + ": Althing creates no load balancer; use the Service's node ports");
         } else if (definition.equals("Secret")
                 && part.get("type").is("kubernetes.io/service-account-token")
                 && !part.isUpdate()) {

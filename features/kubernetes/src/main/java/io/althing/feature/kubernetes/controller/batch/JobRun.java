@@ -58,7 +58,7 @@ final class JobRun {
         StatusConditions.count(status, "active", active.size());
         if (!isDecided()) {
             followSuspension();
-            judge();
+            checkCompletion();
         }
         if (isDecided() && active.isEmpty() && terminating.isEmpty() && tally.recorded.isEmpty()) {
             end();
@@ -110,7 +110,7 @@ final class JobRun {
         }
     }
 
-    private void judge() {
+    private void checkCompletion() {
         long limit = spec.path("backoffLimit").asLong();
         long restarts = spec.at("/template/spec/restartPolicy").asText().equals("OnFailure")
                 ? active.stream().mapToLong(RemovalOrder::restarts).sum()

@@ -157,7 +157,7 @@ public final class GarbageCollector implements ObjectReconciler {
         boolean isAwaited = false;
         for (JsonNode reference : Metadata.ownerReferences(object)) {
             ObjectNode owner = ownerOf(object, reference);
-            if (owner == null ? canExist(key, object, reference) : waitsFor(owner, FOREGROUND)) {
+            if (owner == null ? isValidOwnerReference(key, object, reference) : waitsFor(owner, FOREGROUND)) {
                 leaving.add(reference.path("uid").asText());
                 isAwaited |= owner != null;
             } else {
@@ -181,7 +181,7 @@ public final class GarbageCollector implements ObjectReconciler {
     /// Returns whether a reference could name an owner at all. It cannot if the kind is unknown, or
     /// if a cluster-scoped object names a namespaced owner. Such a reference is a mistake, so the
     /// object is not deleted because of it.
-    private boolean canExist(ObjectKey key, JsonNode object, JsonNode reference) {
+    private boolean isValidOwnerReference(ObjectKey key, JsonNode object, JsonNode reference) {
         String apiVersion = reference.path("apiVersion").asText();
         String group = apiVersion.substring(0, Math.max(0, apiVersion.indexOf('/')));
         String kind = reference.path("kind").asText();

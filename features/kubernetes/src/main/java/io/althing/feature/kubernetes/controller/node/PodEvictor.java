@@ -86,7 +86,7 @@ public final class PodEvictor implements ObjectReconciler {
                             .toMillis();
             return dueMillis > nowMillis
                     ? context.run(key, pod, new WritePlan().againAt(dueMillis))
-                    : giveUp(pod, "PodGC: node no longer exists");
+                    : forceDelete(pod, "PodGC: node no longer exists");
         }
         strandedMillis.remove(key);
         if (Metadata.isDeleting(pod)) {
@@ -95,7 +95,7 @@ public final class PodEvictor implements ObjectReconciler {
                             .path("taints")
                             .findValuesAsText("key")
                             .contains("node.kubernetes.io/out-of-service");
-            return isOff ? giveUp(pod, "PodGC: node is out of service") : completedFuture(null);
+            return isOff ? forceDelete(pod, "PodGC: node is out of service") : completedFuture(null);
         }
         long dueMillis = NodeTaints.evictionMillis(pod, node, anyReadyMillis, nowMillis);
         if (dueMillis > nowMillis) {
@@ -112,7 +112,7 @@ public final class PodEvictor implements ObjectReconciler {
     }
 
     /// Force-deletes a pod whose termination no node will ever confirm.
-    private CompletableFuture<?> giveUp(ObjectNode pod, String message) {
+    private CompletableFuture<?> forceDelete(ObjectNode pod, String message) {
         return disrupt(
                 pod,
                 PodFacts.hasEnded(pod) ? PodFacts.phase(pod) : "Failed",

@@ -78,7 +78,7 @@ final class Rollout {
         }
         if (!isNumbered) {
             plan.update(REPLICA_SETS, renumbered);
-        } else if (all.stream().allMatch(Rollout::isCounted)) {
+        } else if (all.stream().allMatch(Rollout::hasCurrentStatus)) {
             resize(nextSizes());
             if (isPaused() || RolloutStatus.isComplete(deployment, status)) {
                 removeHistory();
@@ -92,7 +92,7 @@ final class Rollout {
 
     /// Returns whether the status of a ReplicaSet reflects its latest spec. A step that is based on
     /// older counts could violate `maxSurge` or `maxUnavailable`.
-    private static boolean isCounted(JsonNode set) {
+    private static boolean hasCurrentStatus(JsonNode set) {
         return set.path("status").path("observedGeneration").asLong() >= Metadata.generation(set);
     }
 

@@ -198,7 +198,7 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
                     items.add(served.get(i));
                 }
                 if (items.size() == limit && (i + 1 < served.size() || batch.last() != null)) {
-                    return cut(selection, items, versions.get(i).key(), revision);
+                    return endOfPage(selection, items, versions.get(i).key(), revision);
                 }
             }
             StoredKey last = batch.last();
@@ -209,7 +209,7 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
                     0,
                     last == null
                             ? null
-                            : () -> ClusterFailures.spelled(
+                            : () -> ClusterFailures.translated(
                                     link,
                                     CompletableFuture.supplyAsync(
                                                     () -> part(selection, last, revision, limit - items.size()), link)
@@ -217,7 +217,7 @@ public record ObjectReader(MemberObjects objects, StoreLink link) {
         });
     }
 
-    private ListPart cut(ObjectSelection selection, List<EncodedObject> items, StoredKey last, long revision) {
+    private ListPart endOfPage(ObjectSelection selection, List<EncodedObject> items, StoredKey last, long revision) {
         int remaining =
                 selection.selectsAll() ? objects.read(selection.scope.in(ObjectTables.OBJECTS, last)::count) : 0;
         return new ListPart(revision, items, ContinueToken.after(last, revision), remaining, null);

@@ -73,7 +73,7 @@ final class RangeWatch implements ObjectWatch {
     public CompletableFuture<List<Event>> next() {
         var result = new CompletableFuture<List<Event>>();
         fill(result);
-        return ClusterFailures.spelled(reader.link(), result);
+        return ClusterFailures.translated(reader.link(), result);
     }
 
     /// Reads batches until one has events, and completes the result with them. It uses callbacks,

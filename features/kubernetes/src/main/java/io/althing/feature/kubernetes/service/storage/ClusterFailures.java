@@ -57,7 +57,7 @@ public final class ClusterFailures {
 
     /// Returns a future whose failure is converted with [#of]. For a controller, an unexpected
     /// exception is passed on unchanged, because the controller reports it itself.
-    public static <T> CompletableFuture<T> spelled(StoreLink link, CompletableFuture<T> result) {
+    public static <T> CompletableFuture<T> translated(StoreLink link, CompletableFuture<T> result) {
         return result.exceptionallyCompose(failure -> {
             Throwable cause = causeOf(failure);
             boolean isExpected = cause instanceof RequestException || cause instanceof RefusalException;

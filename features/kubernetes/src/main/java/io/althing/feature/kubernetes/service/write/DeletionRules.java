@@ -121,7 +121,7 @@ final class DeletionRules {
 
     /// Returns whether an object can be removed: it is marked as deleted, and neither a finalizer
     /// nor a grace period keeps it.
-    static boolean isOver(ApiResource type, ObjectNode object) {
+    static boolean isRemovable(ApiResource type, ObjectNode object) {
         return Metadata.isDeleting(object)
                 && Metadata.finalizers(object).isEmpty()
                 && object.path("metadata").path(GRACE).asLong() == 0

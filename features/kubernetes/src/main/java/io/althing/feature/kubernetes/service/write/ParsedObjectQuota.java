@@ -192,9 +192,10 @@ final class ParsedObjectQuota {
                         target.type(),
                         target.key().name(),
                         "exceeded quota: the " + pool.content + " of "
-                                + (namespace.equals(ALL) ? "all namespaces" : "this namespace") + " take the "
+                                + (namespace.equals(ALL) ? "all namespaces" : "this namespace")
+                                + " have reached their limit of "
                                 + (limit >> 20)
-                                + " MiB of memory that they may: delete some, or give the members more heap");
+                                + " MiB of memory: delete some, or give the members more heap");
             }
             usage.added += growth;
         }

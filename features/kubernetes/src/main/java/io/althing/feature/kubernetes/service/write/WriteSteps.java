@@ -218,7 +218,7 @@ record WriteSteps(
         Resource resource = target.resource();
         ObjectNode old = target.old();
         var errors = new ArrayList<FieldError>();
-        ObjectNode object = old == null ? withoutStatus(sent) : ownPart(old, sent);
+        ObjectNode object = old == null ? withoutStatus(sent) : mergeWritableParts(old, sent);
         if (old == null) {
             MetadataRules.begin(target, object, link.random());
         } else {
@@ -259,7 +259,7 @@ record WriteSteps(
 
     /// Merges the sent object with the stored one, taking from the sent object only the parts that
     /// the subresource may change.
-    private ObjectNode ownPart(ObjectNode old, ObjectNode sent) {
+    private ObjectNode mergeWritableParts(ObjectNode old, ObjectNode sent) {
         String subresource = options.subresource();
         if (subresource.isEmpty() || subresource.equals(Scales.NAME)) {
             if (target.resource().hasStatus()) {
@@ -291,7 +291,7 @@ record WriteSteps(
         var condition = new ObjectOperation.Condition(
                 target.state().revision(), target.state().rulesRevision(), link.term());
         ObjectNode old = target.old();
-        if (DeletionRules.isOver(target.type(), object)) {
+        if (DeletionRules.isRemovable(target.type(), object)) {
             var remove = new ObjectOperation.Remove(target.key(), condition, user.name());
             return CompletableFuture.completedFuture(
                     new PlannedWrite(options.isDryRun() ? null : remove, object, false, true));
